@@ -3,11 +3,7 @@ package io.rankmesh;
 import akka.Done;
 import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.SelfUp;
-import akka.cluster.typed.Subscribe;
 import com.typesafe.config.Config;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.ClusterEntry;
@@ -115,32 +111,22 @@ public final class MeshProgram {
       AtomicBoolean interrupted,
       Duration portTimeout) {
     ClusterEntry entry = new ClusterEntry(config);
-    AtomicBoolean wasUp = new AtomicBoolean();
-    Behavior<SelfUp> announcer = announcer(name, wasUp);
-    ActorSystem<SelfUp> system =
-        start(
-            name,
-            announcer,
-            systemName(config),
-            entry.config(),
-            AwakeClock.instant().plus(portTimeout));
+    ActorSystem<Void> system =
+        start(name, systemName(config), entry.config(), AwakeClock.instant().plus(portTimeout));
     NodeTermination termination = NodeTermination.of(system, NodeTermination.phaseTimeout(system));
     Mesh mesh = mesh(system, parts.andThen(started -> join(name, system, entry, termination)));
     warnIfInit(name, config);
-    CompletableFuture<Done> restart = entry.whenRestart();
-    restart.thenRun(system::terminate);
+    CompletableFuture<Done> up = MeshNode.get(system).whenUp();
+    long pid = ProcessHandle.current().pid();
+    up.thenRun(() -> System.out.println(name + " is up at " + mesh.address() + ", pid " + pid));
     mesh.whenTerminated().thenRun(system::terminate);
 
     termination.whenOver().toCompletableFuture().join();
-    if (restart.isDone() && !interrupted.get()) {
-      entry.forget();
-      return OptionalInt.empty();
-    }
     CompletableFuture<Done> ended = mesh.whenTerminated();
     boolean requested = ended.isDone() && !ended.isCompletedExceptionally();
     boolean mayRetry =
         termination.isRemoved() || (entry.discovers() && termination.isJoinUnsuccessful());
-    if (!requested && !interrupted.get() && !wasUp.get() && mayRetry) {
+    if (!requested && !interrupted.get() && !up.isDone() && mayRetry) {
       System.err.println(name + ": restarting, because " + termination.why());
       return OptionalInt.empty();
     }
@@ -165,16 +151,12 @@ public final class MeshProgram {
    * @param waitForPort deadline for retries while the port is in use, on the {@link AwakeClock}
    * @throws IllegalStateException if the node cannot start; the message states the reason
    */
-  static ActorSystem<SelfUp> start(
-      String name,
-      Behavior<SelfUp> announcer,
-      String systemName,
-      Config config,
-      Instant waitForPort) {
+  static ActorSystem<Void> start(
+      String name, String systemName, Config config, Instant waitForPort) {
     LoggerFactory.getILoggerFactory(); // SLF4J warns if several threads of Akka initialize it
     while (true) {
       try {
-        return ActorSystem.create(announcer, systemName, config);
+        return ActorSystem.create(Behaviors.empty(), systemName, config);
       } catch (RuntimeException e) {
         Throwable cause = rootCause(e);
         if (!(cause instanceof BindException) || AwakeClock.instant().isAfter(waitForPort)) {
@@ -226,22 +208,9 @@ public final class MeshProgram {
         .orElse(NodeConfig.SYSTEM_NAME);
   }
 
-  private static Behavior<SelfUp> announcer(String name, AtomicBoolean wasUp) {
-    return Behaviors.receive(
-        (context, up) -> {
-          wasUp.set(true);
-          String address = Cluster.get(context.getSystem()).selfMember().address().toString();
-          long pid = ProcessHandle.current().pid();
-          MeshNode.get(context.getSystem())
-              .whenCaughtUp()
-              .thenRun(() -> System.out.println(name + " is up at " + address + ", pid " + pid));
-          return Behaviors.same();
-        });
-  }
-
   private static void join(
-      String name, ActorSystem<SelfUp> system, ClusterEntry entry, NodeTermination termination) {
-    Cluster.get(system).subscriptions().tell(Subscribe.create(system, SelfUp.class));
+      String name, ActorSystem<Void> system, ClusterEntry entry, NodeTermination termination) {
+
     String listening = name + " is listening at " + system.address();
     if (entry.discovers()) {
       String source = system.settings().config().getString(NodeConfig.DISCOVERY);

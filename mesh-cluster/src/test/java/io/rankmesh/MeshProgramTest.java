@@ -8,7 +8,6 @@ import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
 import akka.cluster.typed.Join;
-import akka.cluster.typed.SelfUp;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.SnapshotFilter;
@@ -85,14 +84,13 @@ class MeshProgramTest {
         NodeConfig.withRoles(MeshRoles.HOST).withAddress("127.0.0.1", socket.getLocalPort()).load();
     Instant latest = AwakeClock.instant().plus(Duration.ofHours(1));
 
-    CompletableFuture<ActorSystem<SelfUp>> start =
+    CompletableFuture<ActorSystem<Void>> start =
         CompletableFuture.supplyAsync(
-            () -> MeshProgram.start("host", Behaviors.ignore(), "mesh", config, latest),
-            NEW_THREAD);
+            () -> MeshProgram.start("host", "mesh", config, latest), NEW_THREAD);
 
     Waiting.until("the wait for the port", MeshProgramTest::isWaitingForPort);
     socket.close();
-    ActorSystem<SelfUp> system = Waiting.get(start);
+    ActorSystem<Void> system = Waiting.get(start);
     system.terminate();
     Waiting.get(system.getWhenTerminated());
   }

@@ -42,7 +42,8 @@ class RestartedControlPlaneIT {
   }
 
   @Test
-  @DisplayName("SY-8: hosts and procs continue without a control plane, which finds them again")
+  @DisplayName(
+      "SY-8: a restarted control plane finds its procs, and one without its store ends them as a new mesh")
   void findsItsProcs() {
     assertFindsItsProcs();
   }
@@ -63,6 +64,9 @@ class RestartedControlPlaneIT {
     assertFindsItsProcs();
   }
 
+  /**
+   * Kills the node, and starts it with its store. Then kills it, and starts it with an empty one.
+   */
   private void assertFindsItsProcs() {
     Program system = startSystem("store");
     Program host = startHost();
@@ -71,14 +75,20 @@ class RestartedControlPlaneIT {
     List<String> procs = procs();
     assertThat(procs).hasSize(2);
 
-    long waits = waits(host);
     kill(system);
-    Waiting.until("the host's wait", () -> waits(host) > waits);
+    host.stderr().awaitLine("is waiting for the control plane");
     system = startSystem("store");
+
     Waiting.until("the same procs as before", () -> procs().equals(procs));
     Waiting.untilAsserted(
         () -> assertThat(run("world", "show", "train").stdout()).contains("world train is LIVE"));
-    shutDown(system, host);
+
+    kill(system);
+    system = startSystem("empty");
+
+    assertThat(host.awaitExit()).isOne();
+    assertThat(host.stderr().text()).contains("new or restored mesh");
+    assertThat(run("world", "list").succeeds().stdout()).containsExactly("there are no worlds");
   }
 
   @Test
@@ -202,12 +212,6 @@ class RestartedControlPlaneIT {
     run("shutdown").succeeds();
     assertThat(host.awaitExit()).isZero();
     assertThat(system.awaitExit()).isZero();
-  }
-
-  private static long waits(Program host) {
-    return host.stderr().lines().stream()
-        .filter(line -> line.contains("is waiting for the control plane"))
-        .count();
   }
 
   private Ran run(String... command) {

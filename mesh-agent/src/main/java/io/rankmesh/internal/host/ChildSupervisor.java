@@ -167,6 +167,9 @@ public final class ChildSupervisor {
     if (begun.isEmpty()) {
       return;
     }
+    if (running.isEmpty()) {
+      setup.lease().setHasRanks(true);
+    }
     List<List<Launch>> processes = table.divide(begun);
     processes.stream()
         .map(launches -> launches.get(0))
@@ -401,6 +404,9 @@ public final class ChildSupervisor {
           reports.stream()
               .flatMap(exited -> planner.exited(exited.proc().proc(), setup.now()).stream())
               .toList());
+    }
+    if (running.isEmpty()) {
+      setup.lease().setHasRanks(false);
     }
     return stops;
   }

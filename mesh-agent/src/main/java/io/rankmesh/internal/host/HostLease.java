@@ -20,6 +20,12 @@ public interface HostLease {
   /** Returns the interval at which the lease is renewed. */
   Duration renewalInterval();
 
+  /**
+   * Reports whether the host runs any rank, restartable or not. The cluster waits longer for a
+   * silent host that does.
+   */
+  default void setHasRanks(boolean hasRanks) {}
+
   /** Reports that all ranks of the host have stopped, and that it will start no more. */
   default void release() {}
 }

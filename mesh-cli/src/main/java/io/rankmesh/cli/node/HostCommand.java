@@ -23,6 +23,7 @@ import io.rankmesh.cli.client.RestartProgress;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.NodeOptions;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.view.Words;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
@@ -105,8 +106,7 @@ public final class HostCommand extends NodeCommand {
 
   @Override
   void onStarted(ActorSystem<?> system) {
-    readyPort.ifPresent(
-        port -> Cluster.get(system).registerOnMemberUp((Runnable) () -> listen(system, port)));
+    readyPort.ifPresent(port -> MeshNode.get(system).whenUp().thenRun(() -> listen(system, port)));
   }
 
   private static void listen(ActorSystem<?> system, int port) {

@@ -16,8 +16,7 @@ import java.util.Optional;
  * @param source lists the control plane nodes; empty if the seeds do
  * @param nodes number of control plane nodes of the complete mesh
  * @param managementPortOffset distance from the Artery port of a node to its management port
- * @param silence how long to wait for a former member that is unreachable, and for a majority to
- *     join a new cluster
+ * @param silence how long to wait for a former member that is unreachable
  */
 public record DiscoverySettings(
     Optional<AddressSource> source,

@@ -19,11 +19,13 @@ public record FormerCluster(List<String> members, List<ClusterNode> predecessors
    * Returns the members that a node may contact: none unless it has the address at which they were
    * recorded. A store at another address may be a copy, which must not reach its original's mesh.
    *
-   * @param self host and port of the node, such as {@code 10.0.0.1:25520}
+   * @param self the address of the node, such as {@code akka://mesh@10.0.0.1:25520}. Only the part
+   *     after the {@code @} is needed.
    */
   public List<String> contacts(String self) {
+    String hostAndPort = self.substring(self.indexOf('@') + 1);
     boolean isAtHome =
-        predecessors.stream().limit(1).anyMatch(node -> node.address().endsWith("@" + self));
+        predecessors.stream().limit(1).anyMatch(node -> node.address().endsWith("@" + hostAndPort));
     return isAtHome ? members : List.of();
   }
 

@@ -8,6 +8,7 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.Timers;
 import java.time.Duration;
@@ -127,7 +128,11 @@ public final class JoinReporter {
   private Behavior<Command> onDiagnosed(Diagnosed diagnosed) {
     Optional<String> current = diagnosed.fault().filter(fault -> !isMember());
     if (current.isEmpty() && interval.equals(LONGEST_INTERVAL)) {
-      current = Optional.of(isMember() ? reason.notAdmitted() : reason.noCluster());
+      current =
+          Optional.of(
+              isMember()
+                  ? reason.notAdmitted(ClusterState.unreachable(cluster.state()))
+                  : reason.noCluster());
     }
     boolean isLong = interval.equals(LONGEST_INTERVAL);
     if (current.isPresent() && (!current.equals(reported) || (isLong && !hasWarned))) {
@@ -150,6 +155,7 @@ public final class JoinReporter {
     return !cluster.isTerminated()
         && (!isMember()
             || status.equals(MemberStatus.joining())
-            || status.equals(MemberStatus.weaklyUp()));
+            || (status.equals(MemberStatus.weaklyUp())
+                && cluster.selfMember().hasRole(MeshRoles.SYSTEM)));
   }
 }

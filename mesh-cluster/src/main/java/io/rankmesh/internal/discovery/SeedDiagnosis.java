@@ -1,6 +1,6 @@
 package io.rankmesh.internal.discovery;
 
-import akka.actor.ActorSelection;
+import akka.actor.ActorRef;
 import akka.actor.Address;
 import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorSystem;
@@ -334,25 +334,24 @@ public final class SeedDiagnosis {
   }
 
   /** Completes with the first address at which a node responds. Fails if none does. */
-  private CompletableFuture<Address> firstToRespond(List<Address> addresses) {
-    CompletableFuture<Address> first = new CompletableFuture<>();
-    CompletableFuture<?>[] attempts =
-        addresses.stream()
-            .map(
-                address ->
-                    Background.fromAkka(guardian(address).resolveOne(TIMEOUT))
-                        .thenAccept(found -> first.complete(address))
-                        .toCompletableFuture())
-            .toArray(CompletableFuture<?>[]::new);
-    CompletableFuture.allOf(attempts)
+  private CompletableFuture<Address> firstToRespond(List<Address> nodes) {
+    return firstToRespond(system, nodes.stream().map(node -> node + "/system").toList(), TIMEOUT)
+        .thenApply(actor -> actor.path().address())
+        .thenApply(found -> found.hasGlobalScope() ? found : system.address());
+  }
+
+  /** Completes with the first actor that responds at one of these paths. Fails if none does. */
+  public static CompletableFuture<ActorRef> firstToRespond(
+      ActorSystem<?> system, List<String> paths, Duration timeout) {
+    CompletableFuture<ActorRef> first = new CompletableFuture<>();
+    CompletableFuture.allOf(
+            paths.stream()
+                .map(path -> system.classicSystem().actorSelection(path).resolveOne(timeout))
+                .map(found -> Background.fromAkka(found).thenAccept(first::complete))
+                .toArray(CompletableFuture<?>[]::new))
         .whenComplete(
             (all, noResponse) ->
                 first.completeExceptionally(new NoSuchElementException("no node responds")));
     return first;
-  }
-
-  /** Returns an actor that every node has. */
-  private ActorSelection guardian(Address node) {
-    return Adapter.toClassic(system).actorSelection(node + "/system");
   }
 }

@@ -121,12 +121,9 @@ public final class SeedJoiner {
   }
 
   private Behavior<Command> running() {
-    ActorRef<WaitingNode.Call> calls =
-        context.messageAdapter(WaitingNode.Call.class, call -> new Called(call.node().address()));
-    context
-        .getSystem()
-        .eventStream()
-        .tell(new EventStream.Subscribe<>(WaitingNode.Call.class, calls));
+    ActorRef<WaitingNode> calls =
+        context.messageAdapter(WaitingNode.class, node -> new Called(node.address()));
+    context.getSystem().eventStream().tell(new EventStream.Subscribe<>(WaitingNode.class, calls));
     timers.startTimerWithFixedDelay(Tick.PROBE, PROBE_INTERVAL);
     timers.startTimerWithFixedDelay(Tick.NEXT_ROUND, ROUND);
     context.getSelf().tell(settings.source().isPresent() ? Tick.LOOK_UP : Tick.PROBE);

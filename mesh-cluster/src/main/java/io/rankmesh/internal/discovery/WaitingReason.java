@@ -13,6 +13,9 @@ import java.util.Optional;
 record WaitingReason(
     String self, boolean isControlPlane, boolean isRestarted, DiscoverySettings settings) {
 
+  private static final String REJOIN =
+      "A restarted node also waits while a member is unreachable, which the members' logs then name";
+
   /** Returns whether a single listed node that does not reply can keep this node waiting. */
   boolean needsAllNodes() {
     return settings.source().isPresent() || (isControlPlane && settings.seeds().contains(self));
@@ -63,21 +66,27 @@ record WaitingReason(
   String noCluster() {
     String reason =
         "waiting for a cluster that admits it; a new mesh needs all control plane nodes, and an"
-            + " existing one a majority of them";
+            + " existing one a majority of them. "
+            + REJOIN;
     if (settings.source().isPresent()) {
       return "%s. This node must also reach their management ports (their ports plus %d)"
           .formatted(reason, settings.managementPortOffset());
     }
     if (settings.seeds().stream().allMatch(self::equals)) {
-      return "waiting for its former members, to rejoin their cluster if it still exists";
+      return "waiting for its former members, to rejoin their cluster if it still exists. "
+          + REJOIN;
     }
     return isControlPlane
         ? reason + ". Each control plane node must list all of them as seeds, including itself"
         : reason;
   }
 
-  /** Returns the reason if the node has joined a cluster. */
-  String notAdmitted() {
+  /** Returns the reason if the node has joined a cluster, which has these unreachable members. */
+  String notAdmitted(List<String> unreachable) {
+    if (!unreachable.isEmpty()) {
+      return "waiting until its cluster admits it, which needs %s to return or to be removed"
+          .formatted(String.join(" and ", unreachable));
+    }
     String reason =
         "waiting until its cluster admits it, which needs a majority of the control plane nodes";
     return isControlPlane && settings.source().isEmpty() && settings.seeds().isEmpty()

@@ -6,7 +6,7 @@ import akka.cluster.Member;
 import akka.cluster.Reachability;
 import akka.cluster.UniqueAddress;
 import akka.remote.RemoteActorRefProvider;
-import io.rankmesh.internal.downing.PartitionDecision.Loss;
+import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
 import java.util.List;
 import java.util.stream.Stream;
 import scala.Option;
@@ -28,12 +28,10 @@ final class ClusterInternals {
   }
 
   /** Returns which node cannot reach which. */
-  static List<Loss> losses(Cluster cluster) {
+  static List<Unreachable> reachability(Cluster cluster) {
     return CollectionConverters.asJava(cluster.readView().reachability().records()).stream()
         .filter(record -> !record.status().equals(Reachability.Reachable$.MODULE$))
-        .map(
-            record ->
-                new Loss(ClusterView.name(record.observer()), ClusterView.name(record.subject())))
+        .map(it -> new Unreachable(ClusterView.name(it.observer()), ClusterView.name(it.subject())))
         .toList();
   }
 
@@ -41,7 +39,7 @@ final class ClusterInternals {
   static boolean hasRemoved(Cluster cluster, String address) {
     CurrentClusterState state = cluster.state();
     return removed(state).anyMatch(node -> node.address().toString().equals(address))
-        && CollectionConverters.asJava(state.members()).stream()
+        && ClusterState.members(state)
             .noneMatch(member -> member.address().toString().equals(address));
   }
 

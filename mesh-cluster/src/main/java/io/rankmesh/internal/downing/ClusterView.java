@@ -1,6 +1,8 @@
 package io.rankmesh.internal.downing;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.toMap;
+import static java.util.stream.Collectors.toSet;
 
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
@@ -8,60 +10,51 @@ import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 
 /**
- * A snapshot of Akka's cluster state, with nodes named as in the {@link Roster}.
+ * A snapshot of Akka's cluster state, with nodes named as in {@link Members}.
  *
- * @param members all members that are not down
- * @param unreachable the members that any failure detector reports as unreachable
+ * @param notDown the members that are not down
+ * @param unreachable those of them that any failure detector reports as unreachable
  */
-record ClusterView(Roster roster, Map<String, Member> members, Set<String> unreachable) {
-
+record ClusterView(Members members, Map<String, Member> notDown, Set<String> unreachable) {
   static ClusterView of(CurrentClusterState state) {
-    List<Member> all = StreamSupport.stream(state.getMembers().spliterator(), false).toList();
-    List<Member> admitted = all.stream().filter(ClusterInternals::hasBeenUp).toList();
-    List<Roster.Node> nodes = new ArrayList<>();
-    Map<String, Member> members = new HashMap<>();
-    for (Member member : all) {
-      // While no member has been up yet, all count as up, so that a forming cluster can down nodes.
-      Roster.Status status = admitted.isEmpty() ? Roster.Status.UP : status(member);
-      nodes.add(
-          new Roster.Node(name(member), isVoter(member), member.hasRole(MeshRoles.HOST), status));
-      if (!member.status().equals(MemberStatus.down())) {
-        members.put(name(member), member);
-      }
-    }
-    Set<String> unreachable =
+    Map<String, Member> notDown =
+        ClusterState.members(state)
+            .filter(member -> !member.status().equals(MemberStatus.down()))
+            .collect(toMap(ClusterView::name, member -> member));
+    return new ClusterView(
+        new Members(ClusterState.members(state).map(ClusterView::node).toList()),
+        notDown,
         state.getUnreachable().stream()
             .map(ClusterView::name)
-            .filter(members::containsKey)
-            .collect(Collectors.toSet());
-    return new ClusterView(new Roster(nodes), members, unreachable);
+            .filter(notDown::containsKey)
+            .collect(toSet()));
   }
 
   Member member(String node) {
-    return requireNonNull(members.get(node));
+    return requireNonNull(notDown.get(node));
   }
 
-  private static Roster.Status status(Member member) {
+  private static Members.Node node(Member member) {
+    return new Members.Node(
+        name(member), isControlPlane(member), member.hasRole(MeshRoles.HOST), status(member));
+  }
+
+  private static Members.Status status(Member member) {
     MemberStatus status = member.status();
     if (!ClusterInternals.hasBeenUp(member)) {
-      return Roster.Status.JOINING;
+      return Members.Status.JOINING;
     }
     if (status.equals(MemberStatus.exiting())) {
-      return Roster.Status.GONE;
+      return Members.Status.EXITING;
     }
-    return status.equals(MemberStatus.up()) ? Roster.Status.UP : Roster.Status.LEAVING;
+    return status.equals(MemberStatus.up()) ? Members.Status.UP : Members.Status.LEAVING;
   }
 
-  static boolean isVoter(Member member) {
+  static boolean isControlPlane(Member member) {
     return member.hasRole(MeshRoles.SYSTEM);
   }
 

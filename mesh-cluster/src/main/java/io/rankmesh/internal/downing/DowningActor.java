@@ -19,13 +19,12 @@ import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import com.typesafe.config.Config;
 import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.internal.downing.DowningStrategy.Wait;
-import io.rankmesh.internal.downing.PartitionDecision.Loss;
+import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.ProtocolMessage;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -33,6 +32,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -63,12 +63,12 @@ final class DowningActor extends AbstractActorWithTimers {
   private final Map<String, ProcessProbe> probes = new HashMap<>();
   private final Set<String> downed = new HashSet<>();
   private final DowningStrategy strategy;
-  private final Duration grace;
+  private final LeaseSettings settings;
   private final Supplier<CompletableFuture<List<String>>> discovery;
-  private Set<String> missingVoters = Set.of();
+  private Set<String> missing = Set.of();
   private Wait waitsFor = Wait.NOTHING;
   private Wait logged = Wait.NOTHING;
-  private boolean isExiting;
+  private boolean hasGivenUp;
   private boolean hasMeshStopped;
 
   private enum Tick {
@@ -88,7 +88,7 @@ final class DowningActor extends AbstractActorWithTimers {
       Supplier<CompletableFuture<List<String>>> discovery) {
     this.discovery = discovery;
     this.strategy = new DowningStrategy(self, stableAfter, settings);
-    this.grace = settings.grace();
+    this.settings = settings;
   }
 
   /**
@@ -118,6 +118,7 @@ final class DowningActor extends AbstractActorWithTimers {
         getSelf(),
         ClusterEvent.initialStateAsEvents(),
         ClusterEvent.UnreachableMember.class,
+        ClusterEvent.MemberJoined.class,
         ClusterEvent.MemberUp.class,
         ClusterEvent.MemberRemoved.class);
     getTimers().startSingleTimer(Tick.CHECK, Tick.CHECK, IDLE);
@@ -143,23 +144,21 @@ final class DowningActor extends AbstractActorWithTimers {
     ClusterView view = ClusterView.of(cluster.state());
     boolean hasNewLoss = !probes.keySet().containsAll(view.unreachable());
     getTimers().startSingleTimer(Tick.CHECK, Tick.CHECK, hasNewLoss ? BUSY : IDLE);
-    if (!view.members().containsKey(self)
-        || cluster.selfMember().status().equals(MemberStatus.exiting())) {
+    if (!view.notDown().containsKey(self)
+        || isExiting(cluster.selfMember())
+        || leases.state().exited().contains(self)) {
       return;
     }
     DowningStrategy.Observation seen = observe(view);
     DowningStrategy.Verdict verdict = strategy.at(seen, AwakeClock.nanos());
-    if (verdict.mustExit()) {
-      exit(
-          "it has been without a control plane, or cut off from other nodes, for "
-              + grace.toSeconds()
-              + " s");
-    }
-    downed.retainAll(view.members().keySet());
+    downed.retainAll(view.notDown().keySet());
     verdict.down().stream()
         .filter(downed::add)
         .forEach(node -> down(view.member(node), seen.exited().contains(node)));
-    missingVoters = verdict.missingVoters();
+    missing = verdict.missing();
+    if (verdict.mustExit()) {
+      exit("it has waited in vain for " + subject(verdict.waitsFor()));
+    }
     if (verdict.waitsFor() != waitsFor) {
       waitsFor = verdict.waitsFor();
       getTimers().startTimerWithFixedDelay(Tick.CALL, Tick.CALL, CALLS);
@@ -171,36 +170,46 @@ final class DowningActor extends AbstractActorWithTimers {
 
   private DowningStrategy.Observation observe(ClusterView view) {
     Leases.State known = leases.state();
-    List<Loss> losses = new ArrayList<>(ClusterInternals.losses(cluster));
-    losses.addAll(known.losses());
-    Set<String> silent =
-        known.losses().stream()
-            .filter(loss -> loss.observer().equals(self))
-            .map(Loss::subject)
+    List<Unreachable> ofAkka = ClusterInternals.reachability(cluster);
+    Set<String> unreachable =
+        subjects(ofAkka, view.notDown()::containsKey)
+            .filter(node -> view.notDown().containsKey(node) && !isExiting(view.member(node)))
             .collect(Collectors.toSet());
-    Set<String> exited = new HashSet<>(exited(view));
-    exited.addAll(known.exited());
     return new DowningStrategy.Observation(
-        view.roster(), view.members().keySet(), losses, silent, exited, known.leastMajority());
+        view.members(),
+        view.notDown().keySet(),
+        unreachable,
+        Stream.concat(ofAkka.stream(), known.reports().stream()).toList(),
+        subjects(known.reports(), self::equals).collect(Collectors.toSet()),
+        Stream.concat(exited(view), known.exited().stream()).collect(Collectors.toSet()),
+        known.extending(),
+        known.leastMajority());
+  }
+
+  private static Stream<String> subjects(List<Unreachable> reports, Predicate<String> observers) {
+    return reports.stream().filter(it -> observers.test(it.observer())).map(Unreachable::subject);
+  }
+
+  private static boolean isExiting(Member member) {
+    return member.status().equals(MemberStatus.exiting());
   }
 
   /** Returns the unreachable members on this machine whose process has exited. */
-  private Set<String> exited(ClusterView view) {
+  private Stream<String> exited(ClusterView view) {
     probes.keySet().retainAll(view.unreachable());
     view.unreachable()
         .forEach(
             node -> probes.computeIfAbsent(node, n -> ProcessProbe.of(view.member(n).address())));
     return probes.keySet().stream()
-        .filter(node -> !view.member(node).status().equals(MemberStatus.exiting()))
-        .filter(node -> requireNonNull(probes.get(node)).hasExited())
-        .collect(Collectors.toSet());
+        .filter(
+            node -> !isExiting(view.member(node)) && requireNonNull(probes.get(node)).hasExited());
   }
 
   private void down(Member member, boolean hasExited) {
     log.warning(
         "removing node {} from the cluster: {}",
         member.address(),
-        hasExited ? "its process has exited" : "it is unreachable, or can't reach other nodes");
+        hasExited ? "it has exited" : "it is unreachable, or can't reach the nodes that it needs");
     String name = ClusterView.name(member);
     if (hasExited && !leases.state().exited().contains(name)) {
       leases.reportExit(name, List.of());
@@ -214,59 +223,61 @@ final class DowningActor extends AbstractActorWithTimers {
    * paused or partitioned node would never find out.
    */
   private void onMemberRemoved(ClusterEvent.MemberRemoved removed) {
-    if (ClusterView.isVoter(cluster.selfMember())
+    if (ClusterView.isControlPlane(cluster.selfMember())
         && removed.previousStatus().equals(MemberStatus.down())
         && !removed.member().address().equals(cluster.selfAddress())) {
       ClusterInternals.quarantine(cluster, removed.member().uniqueAddress(), "it was downed");
     }
   }
 
-  /**
-   * Returns a hint to run {@code mesh down}. The command has a placeholder for the node, because
-   * only the user knows which nodes have really stopped.
-   */
-  private String advice(List<String> unreachable) {
-    Config config = getContext().getSystem().settings().config();
-    String command = MeshCommands.of(config, cluster.selfAddress().toString()).line("down", "NODE");
-    return unreachable.isEmpty()
-        ? ""
-        : " If the unreachable nodes %s have stopped, run `%s`".formatted(unreachable, command);
-  }
-
+  /** Logs a new wait, unless it is the normal one of a cluster that is being formed. */
   private void onWaiting() {
-    if (waitsFor != logged && ClusterInternals.hasBeenUp(cluster.selfMember())) {
+    List<String> unreachable = new ArrayList<>(ClusterState.unreachable(cluster.state()));
+    unreachable.remove(cluster.selfAddress().toString());
+    if (waitsFor != logged && (waitsFor != Wait.ADMISSION || !unreachable.isEmpty())) {
       logged = waitsFor;
-      logWait(ClusterView.of(cluster.state()));
+      logWait(unreachable);
     }
-    if (waitsFor == Wait.CONTROL_PLANE && !hasMeshStopped) {
+    if (lacksControlPlane() && !hasMeshStopped) {
       callControlPlane();
     }
   }
 
-  private void logWait(ClusterView view) {
-    List<String> unreachable =
-        view.unreachable().stream()
-            .filter(node -> !node.equals(self))
-            .map(ClusterView::address)
-            .sorted()
-            .toList();
-    if (waitsFor == Wait.CONTROL_PLANE && hasMeshStopped) {
-      PROGRESS.info("the mesh has stopped, and its control plane nodes are leaving");
-    } else if (waitsFor == Wait.CONTROL_PLANE) {
-      log.warning(
-          "this node is waiting for the control plane {} for up to {} s, and then exits. Restart"
-              + " lost nodes with their stores.{}",
-          missingVoters.stream().map(ClusterView::address).toList(),
-          grace.toSeconds(),
-          advice(unreachable));
-    } else if (waitsFor == Wait.HOSTS) {
-      log.warning(
-          "the control plane is waiting for up to {} s: it has lost most hosts, which may still be running"
-              + " their ranks. Until then, ranks can't move and nodes can't join.{}",
-          grace.toSeconds(),
-          advice(unreachable));
-    } else {
+  private boolean lacksControlPlane() {
+    return waitsFor == Wait.CONTROL_PLANE || waitsFor == Wait.ADMISSION;
+  }
+
+  private String subject(Wait wait) {
+    if (wait == Wait.HOSTS) {
+      return "most hosts, which may still be running their ranks";
+    } else if (wait == Wait.OTHER_MEMBERS) {
+      return "its broken links to other nodes";
+    } else if (!ClusterInternals.hasBeenUp(cluster.selfMember())) {
+      return "its admission, which needs every member to be reachable, and most control plane nodes";
+    }
+    return "the control plane " + missing.stream().map(ClusterView::address).toList();
+  }
+
+  /** The hint has a placeholder, because only the operator knows which nodes have stopped. */
+  private void logWait(List<String> unreachable) {
+    if (waitsFor == Wait.NOTHING) {
       PROGRESS.info("this node is no longer waiting");
+    } else if (hasMeshStopped) {
+      PROGRESS.info("the mesh has stopped, and its control plane nodes are leaving");
+    } else {
+      Config config = getContext().getSystem().settings().config();
+      String down = MeshCommands.of(config, cluster.selfAddress().toString()).line("down", "NODE");
+      log.warning(
+          "this node is waiting for %s, for up to %d s. Then it %s. Restart lost nodes, with their stores.%s"
+              .formatted(
+                  subject(waitsFor),
+                  (waitsFor == Wait.ADMISSION ? settings.duration() : settings.outage())
+                      .toSeconds(),
+                  waitsFor == Wait.HOSTS ? "removes them" : "exits",
+                  unreachable.isEmpty()
+                      ? ""
+                      : " If the unreachable nodes %s have stopped, run `%s`"
+                          .formatted(unreachable, down)));
     }
   }
 
@@ -277,14 +288,12 @@ final class DowningActor extends AbstractActorWithTimers {
   private void callControlPlane() {
     var system = getContext().getSystem();
     ActorRef caller = getSelf();
-    Set<String> voters = ClusterView.of(cluster.state()).roster().voters();
-    boolean hadSoleNode = missingVoters.size() == 1 && missingVoters.containsAll(voters);
-    var call = new WaitingNode(cluster.selfAddress().toString(), hadSoleNode);
+    var call = new WaitingNode(cluster.selfAddress().toString());
     Consumer<String> send =
         node ->
             system.actorSelection(node + caller.path().toStringWithoutAddress()).tell(call, caller);
     Stream.concat(
-            missingVoters.stream().map(ClusterView::address),
+            missing.stream().map(ClusterView::address),
             system.settings().config().getStringList("akka.cluster.seed-nodes").stream())
         .distinct()
         .forEach(send);
@@ -292,29 +301,26 @@ final class DowningActor extends AbstractActorWithTimers {
   }
 
   /**
-   * Handles a non-member that is waiting for a control plane. If this cluster has only control
-   * plane nodes and has not removed the sender, publishes a {@link WaitingNode.Call} for the {@code
-   * MemberRecorder}. Otherwise, a control plane node with the mesh's state tells the sender to
-   * exit.
+   * Handles a node of another cluster that is waiting for its control plane. A control plane node
+   * with the mesh's state tells it to exit. One that has no cluster yet may want to join it, so the
+   * message is published for the {@code SeedJoiner}.
    */
   private void onWaitingNode(WaitingNode node) {
-    Collection<Member> members = ClusterView.of(cluster.state()).members().values();
-    if (members.stream().anyMatch(member -> member.address().toString().equals(node.address()))) {
-      return;
-    }
-    ActorRef caller = getSender();
-    Runnable dismissal =
-        () -> caller.tell(new OtherMesh(cluster.selfAddress().toString()), ActorRef.noSender());
-    if (members.stream().allMatch(ClusterView::isVoter)
-        && !ClusterInternals.hasRemoved(cluster, node.address())) {
-      getContext().getSystem().eventStream().publish(new WaitingNode.Call(node, dismissal));
-    } else if (ClusterView.isVoter(cluster.selfMember()) && leases.isServing()) {
-      dismissal.run();
+    Set<String> members = ClusterView.of(cluster.state()).notDown().keySet();
+    if (!members.contains(self)) {
+      getContext().getSystem().eventStream().publish(node);
+    } else if (ClusterView.isControlPlane(cluster.selfMember())
+        && leases.isServing()
+        && members.stream().map(ClusterView::address).noneMatch(node.address()::equals)) {
+      log.warning(
+          "telling {} to exit with its ranks: it was removed, or belongs to an earlier cluster or mesh",
+          node.address());
+      getSender().tell(new OtherMesh(cluster.selfAddress().toString()), ActorRef.noSender());
     }
   }
 
   private void onOtherMesh(OtherMesh mesh) {
-    if (waitsFor == Wait.CONTROL_PLANE) {
+    if (lacksControlPlane()) {
       exit(
           "the control plane at "
               + mesh.address()
@@ -330,7 +336,7 @@ final class DowningActor extends AbstractActorWithTimers {
   private void onQuarantined(ThisActorSystemQuarantinedEvent event) {
     UniqueAddress other =
         UniqueAddress.apply(event.remoteAddress().address(), event.remoteAddress().uid());
-    if (ClusterView.of(cluster.state()).members().containsKey(ClusterView.name(other))) {
+    if (ClusterView.of(cluster.state()).notDown().containsKey(ClusterView.name(other))) {
       exit(
           other.address()
               + " has quarantined it, usually because the cluster removed this node during a pause"
@@ -339,10 +345,10 @@ final class DowningActor extends AbstractActorWithTimers {
   }
 
   private void exit(String why) {
-    if (!isExiting) {
+    if (!hasGivenUp) {
       log.error("node {} is exiting: {}", cluster.selfAddress(), why);
     }
-    isExiting = true;
+    hasGivenUp = true;
     cluster.down(cluster.selfAddress());
   }
 }

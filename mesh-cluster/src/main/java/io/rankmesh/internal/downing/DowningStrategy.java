@@ -1,7 +1,8 @@
 package io.rankmesh.internal.downing;
 
-import io.rankmesh.internal.downing.PartitionDecision.Loss;
+import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,53 +12,81 @@ import java.util.TreeSet;
 
 /**
  * Decides which members this node downs after a crash or partition (docs/adr/0008). The side with a
- * quorum downs the others. Any other side waits, at most for {@link LeaseSettings#grace}.
+ * quorum downs the others. Any other side is in a {@link Wait}, each of which has a deadline.
  */
 final class DowningStrategy {
   private final String self;
-  private final long stableAfterNs;
+  private final Duration stableAfter;
   private final LeaseSettings leases;
   private final Map<String, Long> lostSince = new HashMap<>();
   private final Map<String, Long> silentSince = new HashMap<>();
   private Optional<Long> quorumSince = Optional.empty();
   private Optional<Long> waitingSince = Optional.empty();
+  private Optional<Long> unadmittedSince = Optional.empty();
   private Set<String> lastControlPlane = Set.of();
+  private Set<String> lastUnreachable = Set.of();
+  private boolean hadControlPlane;
+
+  /** The members that had been up before this node joined. A new cluster has none. */
+  private Optional<Set<String>> older = Optional.empty();
+
+  /**
+   * The members when gossip could last converge. Akka promotes and removes members only on
+   * convergence, so no side of a partition can count on a change since then.
+   */
+  private Members converged = new Members(List.of());
 
   /**
    * What this node knows about the members of the cluster and their reachability.
    *
-   * @param members the nodes of the roster that are not down
-   * @param losses the reports of all nodes about the nodes that they can't reach
+   * @param notDown the members that are not down
+   * @param unreachable the members that keep gossip from converging
+   * @param reports which node can't reach which, according to Akka and to the {@link LeaseAgent}
    * @param silent the members that do not answer this node's {@link LeaseAgent}
-   * @param exited the nodes of the roster whose process is known to have exited
+   * @param exited the members that have stopped for good
+   * @param extending the hosts that have asked this node for the right to extend their lease
    * @param majority how many control plane nodes must grant a lease, as far as this node knows
    */
   record Observation(
-      Roster roster,
-      Set<String> members,
-      List<Loss> losses,
+      Members members,
+      Set<String> notDown,
+      Set<String> unreachable,
+      List<Unreachable> reports,
       Set<String> silent,
       Set<String> exited,
+      Set<String> extending,
       int majority) {}
 
-  /** Which kind of nodes this node can't reach enough of, and so is waiting for. */
+  /** What a node without a quorum waits for. */
   enum Wait {
     NOTHING,
-    /** This node reaches too few control plane nodes. */
+    /**
+     * The node has never had a control plane, and reaches no member that was up before it joined.
+     * It exits after the tolerated silence, to look for another cluster.
+     */
+    ADMISSION,
+    /** The node reaches too few control plane nodes. It exits after the tolerated outage. */
     CONTROL_PLANE,
-    /** This control plane node reaches too few hosts for a quorum, so it can't down the others. */
+    /**
+     * The node has a control plane, but broken links put it outside the side that continues. It
+     * exits after the tolerated outage.
+     */
+    OTHER_MEMBERS,
+    /**
+     * This control plane node has lost most hosts, and one of them may be extending its lease. It
+     * downs them when the tolerated outage has ended that extension.
+     */
     HOSTS
   }
 
   /**
    * What the {@link DowningActor} must do now: down other nodes, wait or exit.
    *
-   * @param down nodes to remove
-   * @param missingVoters the control plane nodes that are unreachable or gone, out of the last set
-   *     that was large enough to grant a lease
-   * @param mustExit whether this node has waited for all of {@link LeaseSettings#grace}
+   * @param missing the control plane nodes that are unreachable or gone, out of the last set that
+   *     was large enough to grant a lease
+   * @param mustExit whether the deadline of the wait has passed
    */
-  record Verdict(Set<String> down, Wait waitsFor, Set<String> missingVoters, boolean mustExit) {}
+  record Verdict(Set<String> down, Wait waitsFor, Set<String> missing, boolean mustExit) {}
 
   /**
    * Creates the strategy of one node, which initially regards no member as lost.
@@ -67,102 +96,127 @@ final class DowningStrategy {
    */
   DowningStrategy(String self, Duration stableAfter, LeaseSettings leases) {
     this.self = self;
-    this.stableAfterNs = stableAfter.toNanos();
+    this.stableAfter = stableAfter;
     this.leases = leases;
   }
 
   Verdict at(Observation seen, long nowNs) {
-    Roster roster = seen.roster();
-    if (roster.voters().size() >= seen.majority()) {
-      lastControlPlane = roster.voters();
-    }
-    Set<String> running = new TreeSet<>(seen.members());
-    running.removeAll(seen.exited());
-    Set<String> reached = new TreeSet<>(running);
-    reached.removeAll(seen.silent());
-    // Prefer the side with the control plane nodes, unless too few of them run to grant a lease.
-    Set<String> voters = roster.voters();
-    voters.retainAll(running);
-    Set<String> preferred = voters.size() < seen.majority() ? Set.of() : voters;
-    Set<String> side =
-        PartitionDecision.of(running, preferred, seen.majority(), seen.losses()).together();
-    track(lostSince, seen.members(), side, nowNs);
-    track(silentSince, seen.members(), reached, nowNs);
-    // Track since when this side has had a quorum. Downing waits for stableAfter from then, because
-    // nodes become reachable one by one when a partition heals.
-    quorumSince = since(quorumSince, mayRemoveOthers(seen, side), nowNs);
+    remember(seen);
+    Set<String> running = without(seen.notDown(), seen.exited());
+    Set<String> reached = without(running, seen.silent());
+    Set<String> side = side(seen, running);
+    track(lostSince, without(seen.notDown(), side), nowNs);
+    track(silentSince, without(seen.extending(), reached), nowNs);
+    Set<String> extending =
+        without(seen.extending(), olderThan(leases.outage(), silentSince, nowNs));
+    boolean hasQuorum = converged.hasQuorum(side, seen.exited(), extending, seen.majority());
+    quorumSince = since(quorumSince, hasQuorum, nowNs);
 
-    boolean expectsControlPlane = !lastControlPlane.isEmpty() || roster.voters().contains(self);
-    boolean lacksControlPlane = expectsControlPlane && !hasControlPlane(seen, reached);
-    boolean lacksHosts =
-        roster.voters().contains(self)
-            && quorumSince.isEmpty()
-            && !olderThan(stableAfterNs, lostSince, nowNs).isEmpty();
-    waitingSince = since(waitingSince, lacksControlPlane || !side.contains(self), nowNs);
-    // Postpone this node's exit if its side has a quorum, and is about to down the lost nodes.
-    boolean isRemovalDue = quorumSince.isPresent() && side.contains(self) && !lostSince.isEmpty();
-    long limitNs = leases.grace().toNanos() + (isRemovalDue ? stableAfterNs : 0);
-    Set<String> missing = new TreeSet<>(lastControlPlane);
-    roster.voters().stream().filter(reached::contains).forEach(missing::remove);
+    Wait wait = waitsFor(seen, side, reached, nowNs);
+    waitingSince = since(waitingSince, wait != Wait.NOTHING && wait != Wait.HOSTS, nowNs);
+    unadmittedSince = since(unadmittedSince, wait == Wait.ADMISSION, nowNs);
+    // A side that is about to down the lost nodes can then admit the control plane nodes again.
+    boolean isDowningDue = hasQuorum && side.contains(self) && !lostSince.isEmpty();
+    Duration limit = isDowningDue ? leases.outage().plus(stableAfter) : leases.outage();
+    boolean isAbandoned = hasLasted(unadmittedSince, leases.duration(), nowNs);
     return new Verdict(
-        down(seen, side, nowNs),
-        lacksControlPlane ? Wait.CONTROL_PLANE : lacksHosts ? Wait.HOSTS : Wait.NOTHING,
-        missing,
-        waitingSince.filter(since -> nowNs - since >= limitNs).isPresent());
-  }
-
-  private static boolean hasControlPlane(Observation seen, Set<String> reached) {
-    Set<String> all = seen.roster().voters();
-    long voters = all.stream().filter(reached::contains).count();
-    return 2 * voters > all.size() && voters >= seen.majority();
+        isAbandoned && isInFailedCluster(seen)
+            ? without(seen.notDown(), Set.of(self))
+            : down(seen, side, nowNs),
+        wait,
+        without(lastControlPlane, reached),
+        isAbandoned || hasLasted(waitingSince, limit, nowNs));
   }
 
   /**
-   * Returns whether one side of a partition may remove all other nodes. It needs a quorum, or only
-   * a {@linkplain Roster#hasVeto veto} if those nodes have never been up and so run no ranks.
+   * Returns whether this control plane node is in a new cluster that no majority has joined. Such a
+   * cluster has never run a rank, and its hosts must not keep it alive.
    */
-  private static boolean mayRemoveOthers(Observation seen, Set<String> side) {
-    Roster roster = seen.roster();
-    boolean lostOnlyNewcomers =
-        side.containsAll(roster.names(node -> node.status() != Roster.Status.JOINING));
-    return roster.hasQuorum(side, seen.exited(), seen.majority())
-        || (lostOnlyNewcomers && roster.hasVeto(side, seen.majority()));
+  private boolean isInFailedCluster(Observation seen) {
+    Set<String> joined = seen.members().names(Members.Node::isControlPlane);
+    return older.orElseThrow().isEmpty()
+        && joined.contains(self)
+        && joined.size() < seen.majority();
   }
 
+  private void remember(Observation seen) {
+    Members members = seen.members();
+    if (Collections.disjoint(lastUnreachable, seen.unreachable())
+        || !converged.admitted().containsAll(members.admitted())) {
+      converged = members;
+    }
+    lastUnreachable = seen.unreachable();
+    older = older.or(() -> Optional.of(without(members.admitted(), Set.of(self))));
+    if (members.controlPlane().size() >= seen.majority()) {
+      lastControlPlane = members.controlPlane();
+    }
+  }
+
+  /** Returns the nodes that stay together: those with the control plane, if it can still work. */
+  private static Set<String> side(Observation seen, Set<String> running) {
+    Set<String> controlPlane = seen.members().controlPlane();
+    controlPlane.retainAll(running);
+    Set<String> side =
+        PartitionDecision.of(running, controlPlane, seen.majority(), seen.reports()).together();
+    controlPlane.retainAll(side);
+    return controlPlane.size() >= seen.majority()
+        ? side
+        : PartitionDecision.of(running, Set.of(), seen.majority(), seen.reports()).together();
+  }
+
+  private Wait waitsFor(Observation seen, Set<String> side, Set<String> reached, long nowNs) {
+    Members members = seen.members();
+    if (!converged.hasControlPlane(reached, seen.majority())) {
+      return hadControlPlane || !Collections.disjoint(older.orElseThrow(), reached)
+          ? Wait.CONTROL_PLANE
+          : Wait.ADMISSION;
+    }
+    hadControlPlane = true;
+    if (!side.contains(self)) {
+      return Wait.OTHER_MEMBERS;
+    }
+    boolean isBlocked =
+        quorumSince.isEmpty() && !olderThan(stableAfter, lostSince, nowNs).isEmpty();
+    return isBlocked && members.controlPlane().contains(self) ? Wait.HOSTS : Wait.NOTHING;
+  }
+
+  /**
+   * Returns the members to down. A quorum must be stable too, because nodes become reachable one by
+   * one when a partition heals.
+   */
   private Set<String> down(Observation seen, Set<String> side, long nowNs) {
     Set<String> down = new TreeSet<>(seen.exited());
-    down.retainAll(seen.members());
-    if (seen.roster().decider(side).equals(Optional.of(self))) {
-      if (quorumSince.filter(since -> nowNs - since >= stableAfterNs).isPresent()) {
-        down.addAll(olderThan(stableAfterNs, lostSince, nowNs));
-      } else if (seen.roster().hasMostVoters(side) && hasControlPlane(seen, side)) {
-        // Even without a quorum, down the nodes that were silent for longer than any lease lasts.
-        down.addAll(olderThan(leases.grace().plus(leases.expiry()).toNanos(), silentSince, nowNs));
-      }
+    down.retainAll(seen.unreachable());
+    if (hasLasted(quorumSince, stableAfter, nowNs)
+        && seen.members().decider(side).equals(Optional.of(self))) {
+      down.addAll(olderThan(stableAfter, lostSince, nowNs));
     }
     return down;
   }
 
-  /**
-   * Updates {@code since}, which maps each member that is not in {@code present} to the time when
-   * it went missing.
-   */
-  private static void track(
-      Map<String, Long> since, Set<String> members, Set<String> present, long nowNs) {
-    since.keySet().removeIf(node -> present.contains(node) || !members.contains(node));
-    members.stream()
-        .filter(node -> !present.contains(node))
-        .forEach(node -> since.putIfAbsent(node, nowNs));
+  /** Updates {@code since}, which maps each of these nodes to the time when it went missing. */
+  private static void track(Map<String, Long> since, Set<String> missing, long nowNs) {
+    since.keySet().retainAll(missing);
+    missing.forEach(node -> since.putIfAbsent(node, nowNs));
   }
 
-  private static List<String> olderThan(long ageNs, Map<String, Long> since, long nowNs) {
-    return since.entrySet().stream()
-        .filter(entry -> nowNs - entry.getValue() >= ageNs)
-        .map(Map.Entry::getKey)
-        .toList();
+  private static Set<String> olderThan(Duration age, Map<String, Long> since, long nowNs) {
+    Set<String> nodes = new TreeSet<>(since.keySet());
+    nodes.removeIf(node -> !hasLasted(Optional.ofNullable(since.get(node)), age, nowNs));
+    return nodes;
   }
 
   private static Optional<Long> since(Optional<Long> before, boolean holds, long nowNs) {
     return holds ? before.or(() -> Optional.of(nowNs)) : Optional.empty();
+  }
+
+  private static boolean hasLasted(Optional<Long> sinceNs, Duration time, long nowNs) {
+    return sinceNs.filter(start -> nowNs - start >= time.toNanos()).isPresent();
+  }
+
+  private static Set<String> without(Set<String> nodes, Set<String> others) {
+    Set<String> rest = new TreeSet<>(nodes);
+    rest.removeAll(others);
+    return rest;
   }
 }

@@ -15,12 +15,11 @@ import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.internal.downing.PartitionDecision.Loss;
+import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.ProtocolMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -57,11 +56,12 @@ final class LeaseAgent {
   private final Map<String, Integer> missed = new HashMap<>();
 
   private final Map<String, Integer> majorities = new HashMap<>();
-  private final Map<String, List<String>> lostByVoters = new HashMap<>();
+  private final Map<String, List<String>> lostByControlPlane = new HashMap<>();
   private final Map<String, Long> releasedNs = new HashMap<>();
-  private final Set<String> exited = new HashSet<>();
+  private final LeaseLedger ledger;
   private ClusterView view;
 
+  private boolean hasRanks;
   private boolean isExiting;
 
   sealed interface Command {}
@@ -69,27 +69,30 @@ final class LeaseAgent {
   /**
    * Asks the recipient to confirm that {@code node} is still a member, with a {@link Confirmed}. A
    * downed or unknown node gets no reply. A restarted recipient replies with {@link Exited}.
+   *
+   * @param extending whether the node asks for the right to extend its lease
    */
-  record Confirm(String node, String recipient, long askedNs) implements Command, ProtocolMessage {}
+  record Confirm(String node, String recipient, long askedNs, boolean extending)
+      implements Command, ProtocolMessage {}
 
   /**
    * The reply to {@link Confirm}. It confirms that the asking node is still a member, which counts
    * toward renewing its lease. A lost, repeated or late reply is safe.
    *
    * @param renews false if the reply only shows that the sender is reachable
-   * @param lostVoters the control plane nodes that do not reply to the sender
+   * @param lostControlPlane the control plane nodes that do not reply to the sender
    */
   record Confirmed(
       Confirm request,
       String sender,
       LeaseSettings settings,
       boolean renews,
-      List<String> lostVoters)
+      List<String> lostControlPlane)
       implements Command, ProtocolMessage {}
 
   /**
-   * Tells a control plane node that all ranks of a host have stopped. If this message is lost, that
-   * node waits for the lease to expire.
+   * Tells the members that a host is shutting down, and that all its ranks have stopped. If this
+   * message is lost, the host counts as silent.
    */
   record Released(String host) implements Command, ProtocolMessage {}
 
@@ -99,6 +102,9 @@ final class LeaseAgent {
    * node is reachable.
    */
   record Exited(String node) implements Command, ProtocolMessage {}
+
+  /** Tells the agent that its host has started its first rank, or that its last one has exited. */
+  record HasRanks(boolean value) implements Command {}
 
   private record NextRound() implements Command {}
 
@@ -124,8 +130,9 @@ final class LeaseAgent {
     this.publish = publish;
     this.self = ClusterView.name(cluster.selfUniqueAddress());
     this.isStandalone = cluster.downingProvider() instanceof MeshDowning;
-    this.lease = new LeaseExpiry(settings, System.nanoTime());
-    this.view = ClusterView.of(cluster.state());
+    this.lease = new LeaseExpiry(self, settings, System.nanoTime());
+    this.ledger = new LeaseLedger(self);
+    see(cluster.state());
     this.subscriber = Adapter.toClassic(context.messageAdapter(Object.class, ClusterChanged::new));
     cluster.subscribe(
         subscriber, ClusterEvent.MemberEvent.class, ClusterEvent.ReachabilityEvent.class);
@@ -166,6 +173,7 @@ final class LeaseAgent {
     return Behaviors.receive(Command.class)
         .onMessage(NextRound.class, round -> onNextRound())
         .onMessage(ClusterChanged.class, this::onClusterChanged)
+        .onMessage(HasRanks.class, this::onHasRanks)
         .onMessage(Exiting.class, this::onExiting)
         .onMessage(Confirm.class, this::onConfirm)
         .onMessage(Confirmed.class, this::onConfirmed)
@@ -180,18 +188,30 @@ final class LeaseAgent {
     return Behaviors.same();
   }
 
+  /** Asks at once, so that a new rank outlives an outage that begins right after its start. */
+  private Behavior<Command> onHasRanks(HasRanks ranks) {
+    hasRanks = ranks.value;
+    ask();
+    return publish();
+  }
+
+  private void see(CurrentClusterState state) {
+    view = ClusterView.of(state);
+    lease.see(view.members(), ledger.exited(), System.nanoTime());
+    ledger.see(view.members());
+  }
+
   private Behavior<Command> onNextRound() {
     if (isExiting) {
-      view = ClusterView.of(cluster.state());
+      see(cluster.state());
     }
     Set<String> asked = ask();
     missed.keySet().retainAll(asked);
-    lostByVoters.keySet().retainAll(asked);
+    lostByControlPlane.keySet().retainAll(asked);
     asked.forEach(node -> missed.merge(node, 1, Integer::sum));
-    Set<String> known = view.roster().names(node -> true);
-    exited.retainAll(known);
-    majorities.keySet().retainAll(known);
-    releasedNs.values().removeIf(at -> System.nanoTime() - at > settings.grace().toNanos());
+
+    majorities.keySet().retainAll(view.members().names(node -> true));
+    releasedNs.values().removeIf(at -> System.nanoTime() - at > settings.outage().toNanos());
     return publish();
   }
 
@@ -204,7 +224,7 @@ final class LeaseAgent {
     if (changed.event instanceof ClusterEvent.MemberRemoved removed) {
       margin.removed(ClusterView.name(removed.member()), AwakeClock.nanos());
       if (!removed.previousStatus().equals(MemberStatus.exiting())
-          && ClusterView.isVoter(removed.member())
+          && ClusterView.isControlPlane(removed.member())
           && removed.member().isOlderThan(cluster.selfMember())) {
         margin.predecessorDowned(AwakeClock.nanos());
       }
@@ -214,8 +234,7 @@ final class LeaseAgent {
       cluster.sendCurrentClusterState(subscriber);
       return Behaviors.same();
     }
-    view = ClusterView.of(state);
-
+    see(state);
     if (!lease.isHeld(System.nanoTime())) {
       ask(); // a new host need not wait for the next round
     }
@@ -232,18 +251,20 @@ final class LeaseAgent {
     if (!isMember() || (!isHost && !isStandalone)) {
       return Set.of();
     }
+    boolean extending = lease.ask(hasRanks, nowNs);
     if (renews()) {
-      lease.confirmed(self, nowNs, settings, view.roster(), nowNs);
+      lease.confirmed(self, nowNs, settings, nowNs);
     }
     boolean needsHosts = isHost && lease.needsHosts(nowNs);
     Set<String> asked =
-        view.roster().names(node -> node.isVoter() || (needsHosts && node.isHost()));
+        view.members().names(node -> node.isControlPlane() || (needsHosts && node.isHost()));
     if (isStandalone) {
       asked.addAll(view.unreachable());
-      asked.addAll(view.roster().names(node -> !view.members().containsKey(node.name())));
+      asked.addAll(view.members().names(node -> !view.notDown().containsKey(node.name())));
     }
-    asked.removeIf(node -> node.equals(self) || exited.contains(node));
-    asked.forEach(node -> send(system, ClusterView.address(node), new Confirm(self, node, nowNs)));
+    asked.removeIf(node -> node.equals(self) || ledger.hasExited(node));
+    asked.forEach(
+        node -> send(system, ClusterView.address(node), new Confirm(self, node, nowNs, extending)));
     return asked;
   }
 
@@ -251,38 +272,40 @@ final class LeaseAgent {
     String sender = ClusterView.address(request.node);
     if (!request.recipient.equals(self)) {
       send(system, sender, new Exited(request.recipient));
-    } else if (isMember() && view.members().containsKey(request.node)) {
-      List<String> lostVoters = view.roster().voters().stream().filter(this::isLost).toList();
+    } else if (isMember() && !ledger.hasExited(self) && view.notDown().containsKey(request.node)) {
+      ledger.confirmed(request.node, request.askedNs, request.extending);
+      List<String> lostControlPlane =
+          view.members().controlPlane().stream().filter(this::isLost).toList();
       margin.confirmed(request.node, AwakeClock.nanos());
-      send(system, sender, new Confirmed(request, self, settings, renews(), lostVoters));
+      send(system, sender, new Confirmed(request, self, settings, renews(), lostControlPlane));
     }
     return Behaviors.same();
   }
 
   private Behavior<Command> onConfirmed(Confirmed reply) {
-    Member sender = view.members().get(reply.sender);
+    Member sender = view.notDown().get(reply.sender);
     if (sender != null && reply.request.node.equals(self)) {
       missed.put(reply.sender, 0);
-      if (ClusterView.isVoter(sender)) {
-        lostByVoters.put(reply.sender, reply.lostVoters);
+      if (ClusterView.isControlPlane(sender)) {
+        lostByControlPlane.put(reply.sender, reply.lostControlPlane);
         majorities.put(reply.sender, reply.settings.majority());
       }
       if (reply.renews) {
-        lease.confirmed(
-            reply.sender, reply.request.askedNs, reply.settings, view.roster(), System.nanoTime());
+        lease.confirmed(reply.sender, reply.request.askedNs, reply.settings, System.nanoTime());
       }
     }
     return publish();
   }
 
   private Behavior<Command> onReleased(Released released) {
+    ledger.released(released.host, view.members());
     releasedNs.put(released.host, System.nanoTime());
     return publish();
   }
 
   private Behavior<Command> onExited(Exited exit) {
-    if (view.unreachable().contains(exit.node) || !view.members().containsKey(exit.node)) {
-      exited.add(exit.node);
+    if (view.unreachable().contains(exit.node) || !view.notDown().containsKey(exit.node)) {
+      ledger.exited(exit.node);
       releasedNs.put(exit.node, System.nanoTime());
     }
     return publish();
@@ -297,7 +320,7 @@ final class LeaseAgent {
   }
 
   private boolean isMember() {
-    return view.members().containsKey(self) && !cluster.isTerminated();
+    return view.notDown().containsKey(self) && !cluster.isTerminated();
   }
 
   /**
@@ -313,28 +336,32 @@ final class LeaseAgent {
   }
 
   private Behavior<Command> publish() {
-    List<Loss> losses = new ArrayList<>();
-    missed.keySet().stream().filter(this::isLost).forEach(node -> losses.add(new Loss(self, node)));
-    lostByVoters.forEach((voter, lost) -> lost.forEach(node -> losses.add(new Loss(voter, node))));
+    List<Unreachable> reports = new ArrayList<>();
+    missed.keySet().stream()
+        .filter(this::isLost)
+        .forEach(node -> reports.add(new Unreachable(self, node)));
+    lostByControlPlane.forEach(
+        (member, lost) -> lost.forEach(node -> reports.add(new Unreachable(member, node))));
     boolean isUnlimited =
         isMember()
             && settings.majority() == 1
-            && view.roster().voters().contains(self)
-            && view.roster().names(node -> node.isVoter() || !isStandalone).size() == 1;
+            && view.members().controlPlane().contains(self)
+            && view.members().names(node -> node.isControlPlane() || !isStandalone).size() == 1;
     // A downed node of an application stops its ranks now, however long its shutdown takes.
     long expiryNs = isMember() || isStandalone ? lease.expiryNs() : System.nanoTime();
     publish.accept(
         new Leases.State(
             isUnlimited,
-            Set.copyOf(view.members().keySet()),
+            Set.copyOf(view.notDown().keySet()),
             expiryNs,
-            view.roster().voters().stream()
-                .mapToInt(voter -> majorities.getOrDefault(voter, settings.majority()))
+            view.members().controlPlane().stream()
+                .mapToInt(member -> majorities.getOrDefault(member, settings.majority()))
                 .min()
                 .orElse(settings.majority()),
-            losses,
+            reports,
+            ledger.extending(),
             Set.copyOf(releasedNs.keySet()),
-            Set.copyOf(exited)));
+            ledger.exited()));
     return Behaviors.same();
   }
 }

@@ -2,8 +2,10 @@ package io.rankmesh.internal.downing;
 
 import static java.util.Objects.requireNonNull;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -12,61 +14,103 @@ import java.util.Set;
  * confirm that they have not seen the host downed. A renewal counts from the time when the host
  * sent its request, so delays only shorten it.
  *
- * <p>A majority of the control plane nodes (the voters) grants a lease. More than half of the hosts
- * extend one that has not expired, but only for {@link LeaseSettings#grace} after all voters have
- * confirmed it. So each voter knows by itself when a silent host can no longer extend its lease.
- * Not thread-safe.
+ * <p>A majority of the control plane nodes grants a lease. More than half of the hosts extend one
+ * that has not expired. The host has that right for {@link LeaseSettings#outage} after all control
+ * plane nodes have confirmed a request that asked for it. So each of these nodes knows by itself
+ * whether a silent host can extend its lease. Not thread-safe.
  */
 final class LeaseExpiry {
   private final Map<String, Confirmation> confirmations = new HashMap<>();
+  private final String self;
   private final LeaseSettings own;
   private LeaseSettings granted;
-  private long graceEndNs;
+  private Members members = new Members(List.of());
   private long expiryNs;
+  private long extensionEndNs;
+
+  /** Only a request that is sent after this time can earn the right to extend the lease. */
+  private long waivedUntilNs;
 
   private record Confirmation(long askedNs, LeaseSettings settings) {}
 
-  /**
-   * Creates a lease that starts out expired, until enough members confirm the host's membership.
-   */
-  LeaseExpiry(LeaseSettings settings, long nowNs) {
+  /** Creates a lease that is expired until enough members confirm the host {@code self}. */
+  LeaseExpiry(String self, LeaseSettings settings, long nowNs) {
+    this.self = self;
     this.own = settings;
     this.granted = settings;
-    this.graceEndNs = nowNs;
     this.expiryNs = nowNs;
+    this.extensionEndNs = nowNs;
+    this.waivedUntilNs = nowNs;
   }
 
   /**
-   * Records that a member, possibly the host itself, has confirmed the host's membership. Extends
+   * Sets the members. If most hosts were removed although they may be running, this host waives its
+   * extension until they have exited. They could otherwise admit restarted control plane nodes,
+   * down this host, and rely on its lease to expire.
+   *
+   * @param exited the members that have stopped for good
+   */
+  void see(Members next, Set<String> exited, long nowNs) {
+    Set<String> remaining = next.names(node -> true);
+    Set<String> removed = members.names(n -> n.isHost() && n.status() != Members.Status.EXITING);
+    removed.removeAll(remaining);
+    removed.removeAll(exited);
+    remaining.retainAll(
+        members.names(n -> n.name().equals(self) || (n.isHost() && Members.isUp(n))));
+    if (removed.size() > remaining.size()) {
+      waive(granted.outage().plus(granted.expiry().multipliedBy(2)), nowNs);
+    }
+    members = next;
+  }
+
+  /**
+   * Notes that the host sends requests now, and returns whether they ask for the right to extend
+   * the lease. Only a host that is up and has ranks needs it. Any other host waives it, so that its
+   * silence holds up nobody.
+   */
+  boolean ask(boolean hasRanks, long nowNs) {
+    boolean needsExtension = hasRanks && members.admitted().contains(self);
+    if (!needsExtension) {
+      waive(Duration.ZERO, nowNs);
+    }
+    return needsExtension;
+  }
+
+  private void waive(Duration time, long nowNs) {
+    extensionEndNs = nowNs;
+    waivedUntilNs += Math.max(0, nowNs + time.toNanos() - waivedUntilNs);
+  }
+
+  /**
+   * Records that a member, possibly the host itself, has confirmed the host's membership. Renews
    * the host's lease if enough members have done so.
    *
    * @param askedNs when the host sent the request
    * @param settings the member's settings; a lease never outlasts what a control plane node will
    *     wait for
    */
-  void confirmed(String member, long askedNs, LeaseSettings settings, Roster roster, long nowNs) {
+  void confirmed(String member, long askedNs, LeaseSettings settings, long nowNs) {
     confirmations.put(member, new Confirmation(askedNs, settings));
     confirmations.values().removeIf(old -> nowNs - old.askedNs > own.duration().toNanos());
     Set<String> side = new HashSet<>(confirmations.keySet());
     side.removeIf(node -> requireNonNull(confirmations.get(node)).askedNs - askedNs < 0);
-    Set<String> voters = roster.names(node -> node.isVoter() && node.status() == Roster.Status.UP);
-    voters.retainAll(side);
-    LeaseSettings terms =
-        voters.stream()
-            .map(voter -> requireNonNull(confirmations.get(voter)).settings)
+    LeaseSettings strictest =
+        members.controlPlane().stream()
+            .filter(side::contains)
+            .map(node -> requireNonNull(confirmations.get(node)).settings)
             .reduce(own, LeaseSettings::atMost);
-    if (roster.hasMostVoters(side) && voters.size() >= terms.majority()) {
-      granted = terms;
-      extend(askedNs);
-      if (roster.hasAllVoters(side)) {
-        graceEndNs = askedNs + terms.grace().toNanos();
+    if (members.hasControlPlane(side, strictest.majority())) {
+      granted = strictest;
+      renew(askedNs);
+      if (members.hasWholeControlPlane(side) && askedNs - waivedUntilNs > 0) {
+        extensionEndNs = askedNs + strictest.outage().toNanos();
       }
-    } else if (isHeld(nowNs) && roster.hasMostHosts(side) && askedNs - graceEndNs < 0) {
-      extend(askedNs);
+    } else if (isHeld(nowNs) && members.hasMostHosts(side) && askedNs - extensionEndNs < 0) {
+      renew(askedNs);
     }
   }
 
-  private void extend(long askedNs) {
+  private void renew(long askedNs) {
     expiryNs += Math.max(0, askedNs + granted.duration().toNanos() - expiryNs);
   }
 

@@ -2,18 +2,19 @@ package io.rankmesh.internal.downing;
 
 import com.typesafe.config.Config;
 import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.settings.Settings;
 import java.time.Duration;
 
 /**
- * The terms of host leases, derived from the cluster settings.
+ * The settings of leases, derived from the cluster settings.
  *
  * @param duration how long a renewal lasts: as long as the cluster tolerates a silent node
- * @param grace how long hosts may renew each other's leases without the control plane
+ * @param outage how long hosts may extend each other's leases without the control plane
  * @param majority how many control plane nodes must grant a lease, regardless of how many are
  *     members; those that have left may create another cluster
  */
-public record LeaseSettings(Duration duration, Duration grace, int majority) {
+public record LeaseSettings(Duration duration, Duration outage, int majority) {
   private static final int RENEWALS = 10;
   private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(1);
 
@@ -23,13 +24,13 @@ public record LeaseSettings(Duration duration, Duration grace, int majority) {
    * @throws IllegalArgumentException if a value is invalid; the message names its path
    */
   public static LeaseSettings from(Config config) {
-    boolean isVoter = config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM);
+    boolean isControlPlane = config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM);
     return new LeaseSettings(
         config
             .getDuration("akka.cluster.failure-detector.acceptable-heartbeat-pause")
             .plus(config.getDuration("akka.cluster.split-brain-resolver.stable-after")),
         Settings.at(config, "mesh").positiveDuration("tolerated-outage"),
-        isVoter ? config.getInt("mesh.control-plane-nodes") / 2 + 1 : 1);
+        isControlPlane ? DiscoverySettings.majority(DiscoverySettings.nodes(config)) : 1);
   }
 
   /**
@@ -47,7 +48,7 @@ public record LeaseSettings(Duration duration, Duration grace, int majority) {
    *     former cluster, where the hosts may be extending their leases.
    */
   public Duration afterLoss(boolean isRemoved) {
-    return isRemoved ? expiry() : expiry().plus(grace);
+    return isRemoved ? expiry() : expiry().plus(outage);
   }
 
   /** Returns the interval between renewals. */
@@ -57,11 +58,13 @@ public record LeaseSettings(Duration duration, Duration grace, int majority) {
 
   /**
    * Returns the stricter of these settings and the others: the shorter {@link #duration} and {@link
-   * #grace}, and the larger majority.
+   * #outage}, and the larger majority.
    */
   LeaseSettings atMost(LeaseSettings other) {
     return new LeaseSettings(
-        min(duration, other.duration), min(grace, other.grace), Math.max(majority, other.majority));
+        min(duration, other.duration),
+        min(outage, other.outage),
+        Math.max(majority, other.majority));
   }
 
   private static Duration min(Duration a, Duration b) {

@@ -1,13 +1,12 @@
 package io.rankmesh.internal.downing;
 
 import akka.Done;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.cluster.Cluster;
-import akka.cluster.ClusterEvent.CurrentClusterState;
-import akka.cluster.Member;
-import io.rankmesh.internal.downing.PartitionDecision.Loss;
+import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
 import io.rankmesh.internal.host.HostLease;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
@@ -33,8 +32,10 @@ public final class Leases implements Extension, HostLease {
   private final LeaseSettings settings;
   private final String self;
   private final RemovalMargin margin;
+  private final ActorRef<LeaseAgent.Command> agent;
+  private final CompletableFuture<Done> held = new CompletableFuture<>();
   private volatile State state =
-      new State(false, Set.of(), System.nanoTime(), 1, List.of(), Set.of(), Set.of());
+      new State(false, Set.of(), System.nanoTime(), 1, List.of(), Set.of(), Set.of(), Set.of());
 
   private volatile Set<ClusterNode> awaited = Set.of();
 
@@ -51,19 +52,20 @@ public final class Leases implements Extension, HostLease {
    *
    * @param isUnlimited whether no other node can remove this one
    * @param members the members that are not down
-   * @param leastMajority the lowest majority that any control plane node (voter) requires for a
-   *     lease
-   * @param losses the members that do not reply to this node, and the voters that do not reply to
-   *     other voters
+   * @param leastMajority the lowest majority that any control plane node requires for a lease
+   * @param reports the members that do not reply to this node, and the control plane nodes that do
+   *     not reply to each other
+   * @param extending the hosts that may have the right to extend their lease
    * @param released hosts whose ranks have stopped
-   * @param exited nodes whose process is known to have exited
+   * @param exited the members that have stopped for good
    */
   record State(
       boolean isUnlimited,
       Set<String> members,
       long expiryNs,
       int leastMajority,
-      List<Loss> losses,
+      List<Unreachable> reports,
+      Set<String> extending,
       Set<String> released,
       Set<String> exited) {}
 
@@ -79,10 +81,23 @@ public final class Leases implements Extension, HostLease {
                 : DurationConverters.toJava(cluster.downingProvider().downRemovalMargin()),
             settings.expiry(),
             AwakeClock.nanos());
-    system.systemActorOf(
-        LeaseAgent.create(settings, margin, this::isServing, next -> state = next),
-        LeaseAgent.NAME,
-        MeshProps.AGENT);
+    this.agent =
+        system.systemActorOf(
+            LeaseAgent.create(settings, margin, this::isServing, this::update),
+            LeaseAgent.NAME,
+            MeshProps.AGENT);
+  }
+
+  private void update(State next) {
+    state = next;
+    if (next.expiryNs - System.nanoTime() > 0) {
+      held.complete(Done.getInstance());
+    }
+  }
+
+  /** Completes when this host has got its first lease. Callbacks must not block. */
+  public CompletionStage<Done> whenHeld() {
+    return held.minimalCompletionStage();
   }
 
   /** Returns this extension for a cluster node. The first call starts the {@link LeaseAgent}. */
@@ -118,12 +133,13 @@ public final class Leases implements Extension, HostLease {
   }
 
   @Override
+  public void setHasRanks(boolean hasRanks) {
+    agent.tell(new LeaseAgent.HasRanks(hasRanks));
+  }
+
+  @Override
   public void release() {
-    members()
-        .filter(ClusterView::isVoter)
-        .forEach(
-            voter ->
-                LeaseAgent.send(system, voter.address().toString(), new LeaseAgent.Released(self)));
+    broadcast(new LeaseAgent.Released(self), List.of());
   }
 
   /**
@@ -136,19 +152,15 @@ public final class Leases implements Extension, HostLease {
   }
 
   void reportExit(String node, List<String> others) {
-    Stream.concat(members().map(member -> member.address().toString()), others.stream())
+    broadcast(new LeaseAgent.Exited(node), others);
+  }
+
+  private void broadcast(LeaseAgent.Command message, List<String> others) {
+    Set<String> nodes =
+        ClusterView.of(cluster.state()).members().names(it -> it.isControlPlane() || it.isHost());
+    Stream.concat(nodes.stream().map(ClusterView::address), others.stream())
         .distinct()
-        .forEach(to -> LeaseAgent.send(system, to, new LeaseAgent.Exited(node)));
-  }
-
-  private Stream<Member> members() {
-    return ClusterView.of(cluster.state()).members().values().stream();
-  }
-
-  /** Returns whether a cluster has removed a node. Akka remembers that for a day. */
-  public static boolean isRemoved(ClusterNode node, CurrentClusterState state) {
-    return ClusterInternals.removed(state)
-        .anyMatch(removed -> ClusterView.name(removed).equals(ClusterView.name(node)));
+        .forEach(to -> LeaseAgent.send(system, to, message));
   }
 
   /**
@@ -180,10 +192,7 @@ public final class Leases implements Extension, HostLease {
     return awaited;
   }
 
-  /**
-   * Returns whether this control plane node has been notified that the ranks of a host have
-   * stopped.
-   */
+  /** Returns whether this node has been notified that the ranks of a host have stopped. */
   public boolean isReleased(ClusterNode host) {
     return state.released.contains(ClusterView.name(host));
   }

@@ -14,12 +14,12 @@ import java.util.TreeSet;
  * Divides the nodes of a cluster into nodes that continue together and nodes that are lost, based
  * on reports of which node can't reach which.
  *
- * <p>The first step selects the largest set of control plane nodes (voters) that can all reach each
- * other; ties go to the voters with the fewest broken links to other nodes, and then to the lowest
- * names. Reports from other nodes never exclude a voter, but a spare voter is left out if it alone
- * has lost most other nodes. The second step adds the other nodes, starting with those that have
- * the fewest broken links. A node is left out if it can't reach a selected node or a selected node
- * can't reach it.
+ * <p>The first step selects the largest set of control plane nodes that can all reach each other;
+ * ties go to those with the fewest broken links to other nodes, and then to the lowest names.
+ * Reports from other nodes never exclude a control plane node, but one beyond the majority is left
+ * out if it alone has lost most other nodes. The second step adds the other nodes, starting with
+ * those that have the fewest broken links. A node is left out if it can't reach a selected node or
+ * a selected node can't reach it.
  *
  * <p>As a result, earlier reports from a node that has died have no effect, and of two nodes that
  * can reach everyone but each other, one stays. All nodes with the same reports reach the same
@@ -36,26 +36,27 @@ record PartitionDecision(Set<String> together, Set<String> lost) {
   private static final int FEW = 10;
 
   /** A report that one node can't reach another. */
-  record Loss(String observer, String subject) {}
+  record Unreachable(String observer, String subject) {}
 
   /**
-   * Decides which nodes stay in the cluster, given the reports of unreachability in {@code losses}.
-   * Ignores reports that involve unknown nodes.
+   * Decides which nodes stay in the cluster, given the reports of unreachability in {@code
+   * reports}. Ignores reports that involve unknown nodes.
    *
-   * @param majority how many control plane nodes ({@code voters}) must grant a lease
+   * @param majority how many control plane nodes must grant a lease
    */
   static PartitionDecision of(
-      Set<String> nodes, Set<String> voters, int majority, Collection<Loss> losses) {
-    Conflicts conflicts = new Conflicts(nodes, losses);
+      Set<String> nodes, Set<String> controlPlane, int majority, Collection<Unreachable> reports) {
+    Conflicts conflicts = new Conflicts(nodes, reports);
     Set<String> others = new TreeSet<>(nodes);
-    others.removeAll(voters);
+    others.removeAll(controlPlane);
     Comparator<String> preference =
-        Comparator.comparingLong((String voter) -> conflicts.count(voter, others))
+        Comparator.comparingLong((String node) -> conflicts.count(node, others))
             .thenComparing(Comparator.naturalOrder());
     Set<String> together =
-        conflicts.largestSet(voters.stream().filter(nodes::contains).sorted(preference).toList());
-    if (together.size() > Math.max(majority, voters.size() / 2 + 1)) {
-      together.removeIf(voter -> conflicts.lostOnlyBy(voter, others) > others.size() / 2);
+        conflicts.largestSet(
+            controlPlane.stream().filter(nodes::contains).sorted(preference).toList());
+    if (together.size() > Math.max(majority, controlPlane.size() / 2 + 1)) {
+      together.removeIf(node -> conflicts.lostOnlyBy(node, others) > others.size() / 2);
     }
     others.removeIf(node -> conflicts.isAny(node, together));
     others.stream()
@@ -74,12 +75,12 @@ record PartitionDecision(Set<String> together, Set<String> lost) {
     private final Map<String, Set<String>> of = new HashMap<>();
     private final Map<String, Set<String>> observers = new HashMap<>();
 
-    Conflicts(Set<String> known, Collection<Loss> losses) {
-      for (Loss loss : losses) {
-        if (known.contains(loss.observer()) && known.contains(loss.subject())) {
-          of.computeIfAbsent(loss.observer(), n -> new HashSet<>()).add(loss.subject());
-          of.computeIfAbsent(loss.subject(), n -> new HashSet<>()).add(loss.observer());
-          observers.computeIfAbsent(loss.subject(), n -> new HashSet<>()).add(loss.observer());
+    Conflicts(Set<String> known, Collection<Unreachable> reports) {
+      for (Unreachable report : reports) {
+        if (known.contains(report.observer()) && known.contains(report.subject())) {
+          of.computeIfAbsent(report.observer(), n -> new HashSet<>()).add(report.subject());
+          of.computeIfAbsent(report.subject(), n -> new HashSet<>()).add(report.observer());
+          observers.computeIfAbsent(report.subject(), n -> new HashSet<>()).add(report.observer());
         }
       }
     }

@@ -12,15 +12,5 @@ import io.rankmesh.protocol.ProtocolMessage;
  * stream, which is not compressed. A node can't decompress the messages of one that it has removed.
  *
  * @param address the waiting node, {@code akka://mesh@127.0.0.1:41234}
- * @param hadSoleNode whether it is waiting for the only control plane node of its mesh
  */
-public record WaitingNode(String address, boolean hadSoleNode)
-    implements ProtocolMessage, PriorityMessage {
-  /**
-   * Passes a {@link WaitingNode} to the MemberRecorder through the event stream, if the receiving
-   * cluster has no hosts and has not removed the caller.
-   *
-   * @param dismissal tells the caller to exit
-   */
-  public record Call(WaitingNode node, Runnable dismissal) {}
-}
+public record WaitingNode(String address) implements ProtocolMessage, PriorityMessage {}

@@ -1,6 +1,5 @@
 package io.rankmesh.internal.launch;
 
-import akka.Done;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
@@ -11,10 +10,8 @@ import io.rankmesh.internal.discovery.Bootstrapper;
 import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.discovery.FormerCluster;
 import io.rankmesh.internal.discovery.JoinReporter;
-import io.rankmesh.internal.discovery.NewClusterWatch;
 import io.rankmesh.internal.discovery.SeedJoiner;
 import io.rankmesh.internal.downing.MeshDowning;
-import io.rankmesh.internal.store.DiskStore;
 import io.rankmesh.internal.store.StoreDirectory;
 import io.rankmesh.internal.store.StoreSettings;
 import java.io.IOException;
@@ -22,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,15 +33,12 @@ public final class ClusterEntry {
 
   private final Config config;
   private final DiscoverySettings settings;
-  private final boolean isControlPlane;
 
-  private final Optional<Path> store;
   private final Optional<LastMembers> file;
   private final FormerCluster former;
   private final boolean isNew;
   private final boolean isGuarded;
   private final Optional<Bootstrapper> bootstrapper;
-  private final CompletableFuture<Done> restart = new CompletableFuture<>();
 
   /**
    * Prepares the entry of a node with this configuration.
@@ -54,11 +47,11 @@ public final class ClusterEntry {
    * @throws io.rankmesh.MeshException if the stored members can't be read
    */
   public ClusterEntry(Config config) {
-    this.isControlPlane = config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM);
+    boolean isControlPlane = config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM);
     this.config = config;
     this.settings = DiscoverySettings.from(config);
 
-    this.store = StoreSettings.from(config).directory().filter(path -> isControlPlane);
+    Optional<Path> store = StoreSettings.from(config).directory().filter(path -> isControlPlane);
     this.file = store.map(LastMembers::in);
     this.former = file.map(LastMembers::read).orElse(FormerCluster.NONE);
     this.isNew = store.filter(StoreDirectory::exists).isEmpty();
@@ -88,31 +81,6 @@ public final class ClusterEntry {
   }
 
   /**
-   * Completes when the node must restart, to join hosts that wait for a control plane. A member of
-   * one cluster can't join another.
-   */
-  public CompletableFuture<Done> whenRestart() {
-    return restart;
-  }
-
-  /**
-   * Empties the store if this node has just created it, so that the node can take over the mesh of
-   * the hosts that wait for it. Call this method after the node has terminated.
-   *
-   * @throws IllegalStateException if a file can't be deleted
-   */
-  public void forget() {
-    if (isNew && store.isPresent()) {
-      try {
-        StoreDirectory.clear(store.get(), DiskStore.FILES);
-      } catch (IOException e) {
-        throw new IllegalStateException(
-            "store " + store.get() + ": can't be emptied: " + StoreDirectory.reason(e), e);
-      }
-    }
-  }
-
-  /**
    * Deletes the file that lists the other cluster members, after the mesh was stopped. Hosts that
    * run again at their addresses wait for this node, so it must not wait for them. Call this method
    * after the node has terminated.
@@ -131,24 +99,16 @@ public final class ClusterEntry {
   }
 
   /**
-   * Starts to join a cluster, and stores its members from then on. Blocks until the store has been
-   * read and the management port is bound.
+   * Starts to join a cluster. Blocks until the management port is bound.
    *
    * @param name name of the node in its log, such as {@code host}
    */
   public void start(ActorSystem<?> system, String name) {
-    file.ifPresent(members -> MemberRecorder.start(system, members, former, isNew, restart));
+
     if (akka.cluster.Cluster.get(system).downingProvider() instanceof MeshDowning downing) {
       settings.source().ifPresent(source -> downing.discoverWith(() -> source.addresses(system)));
     }
     JoinReporter.start(system, name, settings, !isNew);
-    boolean mayBeAbandoned =
-        isControlPlane
-            ? isGuarded && settings.nodes() > 1
-            : DiscoverySettings.isStandalone(config) && DiscoverySettings.seedIndex(config) != 0;
-    if (mayBeAbandoned && (discovers() || !seeds().isEmpty())) {
-      NewClusterWatch.start(system, name, settings);
-    }
     if (usesSeedJoiner()) {
       SeedJoiner.start(system, name, settings, !isNew, former);
     } else if (!discovers() && seeds().isEmpty()) {

@@ -8,10 +8,11 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.ClusterEvent.CurrentClusterState;
+import akka.cluster.ClusterEvent.MemberEvent;
 import akka.cluster.ClusterEvent.MemberRemoved;
+import akka.cluster.ClusterEvent.MemberUp;
+import akka.cluster.ClusterEvent.MemberWeaklyUp;
 import akka.cluster.Member;
-import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import io.rankmesh.MeshRoles;
@@ -19,6 +20,7 @@ import io.rankmesh.MeshSetup;
 import io.rankmesh.agent.HostAgent;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodeSettings;
+import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.host.FailureDetection;
 import io.rankmesh.internal.host.HostSettings;
@@ -48,7 +50,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +65,7 @@ public final class MeshNode implements Extension {
   private final Optional<ControlPlaneNode> controlPlaneNode;
   private final ActorRef<SystemMessage> controlPlane;
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
+  private final CompletableFuture<Done> admitted = new CompletableFuture<>();
   private final Optional<ActorRef<HostMessage>> host;
 
   private MeshNode(ActorSystem<?> system) {
@@ -82,6 +84,8 @@ public final class MeshNode implements Extension {
             ? Optional.of(new ControlPlaneNode(system, codeAgent))
             : Optional.empty();
     controlPlaneNode.ifPresent(node -> node.whenTerminated().thenAccept(terminated::complete));
+    store(system, self)
+        .ifPresent(store -> MemberRecorder.start(system, LastMembers.in(store), whenCaughtUp()));
     Behavior<SystemMessage> whenElected =
         controlPlaneNode.map(ControlPlaneNode::whenElected).orElseGet(Behaviors::empty);
     this.controlPlane = ControlPlaneNode.find(system, whenElected);
@@ -98,7 +102,7 @@ public final class MeshNode implements Extension {
     ContactList.start(system);
     system.systemActorOf(
         Receptionist.create(controlPlane), NodeActors.RECEPTIONIST, MeshProps.AGENT);
-    system.systemActorOf(linkNotifier(), "mesh-link-notifier", MeshProps.AGENT);
+    system.systemActorOf(memberListener(), "mesh-member-listener", MeshProps.AGENT);
     if (self.hasRole(MeshRoles.HOST)) {
       ExitWatch.startForHost(system);
       // The host gets a separate CodeAgent, because programs run in its directory and must not fill
@@ -174,29 +178,33 @@ public final class MeshNode implements Extension {
 
   /** Returns the paths of the CodeAgents on the control plane's nodes that are up and reachable. */
   private static List<String> codeKeepers(ActorSystem<?> system) {
-    CurrentClusterState state = Cluster.get(system).state();
-    return StreamSupport.stream(state.getMembers().spliterator(), false)
-        .filter(member -> member.hasRole(MeshRoles.SYSTEM))
-        .filter(member -> member.status().equals(MemberStatus.up()))
-        .filter(member -> !state.getUnreachable().contains(member))
-        .map(member -> NodeActors.codeAgent(system, member.address().toString()).path())
+    return ClusterState.reachable(Cluster.get(system).state(), MeshRoles.SYSTEM)
+        .map(node -> NodeActors.codeAgent(system, node.address()).path())
         .toList();
   }
 
-  /** Notifies this node's links of nodes that have left the cluster. */
-  private static Behavior<MemberRemoved> linkNotifier() {
+  /** Notifies this node's links of removed members, and notes when this node is admitted. */
+  private Behavior<MemberEvent> memberListener() {
     return Behaviors.setup(
         context -> {
-          Links links = Links.get(context.getSystem());
-          Cluster.get(context.getSystem())
+          Links links = Links.get(system);
+          Cluster.get(system)
               .subscriptions()
-              .tell(Subscribe.create(context.getSelf(), MemberRemoved.class));
-          return Behaviors.receiveMessage(
-              removed -> {
-                links.removed(removed.member().uniqueAddress().longUid());
-                return Behaviors.same();
-              });
+              .tell(Subscribe.create(context.getSelf(), MemberEvent.class));
+          return Behaviors.receiveMessage(event -> onMember(event, links));
         });
+  }
+
+  private Behavior<MemberEvent> onMember(MemberEvent event, Links links) {
+    long uid = event.member().uniqueAddress().longUid();
+    if (event instanceof MemberRemoved) {
+      links.removed(uid);
+    } else if (uid == uid() && event instanceof MemberUp) {
+      admitted.complete(Done.getInstance());
+    } else if (uid == uid() && event instanceof MemberWeaklyUp && self.hasRole(MeshRoles.HOST)) {
+      Leases.get(system).whenHeld().thenAccept(admitted::complete);
+    }
+    return Behaviors.same();
   }
 
   /** Returns the control plane, on whichever node it runs. Messages wait until it is found. */
@@ -209,10 +217,6 @@ public final class MeshNode implements Extension {
     return terminated;
   }
 
-  Optional<ControlPlaneNode> controlPlaneNode() {
-    return controlPlaneNode;
-  }
-
   /** Returns whether this node has role {@code mesh-system}. */
   public boolean isControlPlaneNode() {
     return self.hasRole(MeshRoles.SYSTEM);
@@ -223,6 +227,15 @@ public final class MeshNode implements Extension {
     return controlPlaneNode
         .map(node -> node.members().whenCaughtUp().toCompletableFuture())
         .orElseGet(() -> CompletableFuture.completedFuture(Done.getInstance()));
+  }
+
+  /**
+   * Completes when this node can do its work. A control plane node then has the mesh's state. A
+   * host is up, or it is weakly up and has a lease, which shows that its cluster has a control
+   * plane.
+   */
+  public CompletableFuture<Done> whenUp() {
+    return admitted.thenCompose(member -> whenCaughtUp());
   }
 
   /** Returns the address of this node, {@code akka://mesh@127.0.0.1:25520}. */

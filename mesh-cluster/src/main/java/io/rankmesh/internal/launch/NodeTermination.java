@@ -4,9 +4,9 @@ import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.ClusterEvent.CurrentClusterState;
-import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.membership.MeshVersion;
 import java.time.Duration;
 import java.util.List;
@@ -14,8 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 
 /**
  * Tracks the termination of a node, whether requested or not. A node that its cluster has removed
@@ -162,23 +160,15 @@ public final class NodeTermination {
   }
 
   private static String whyRemoved(CurrentClusterState lastSeen) {
-    List<String> unreachable =
-        lastSeen.getUnreachable().stream()
-            .map(member -> member.address().toString())
-            .sorted()
-            .toList();
+    List<String> unreachable = ClusterState.unreachable(lastSeen);
     if (unreachable.isEmpty()) {
       return "other nodes could not reach it, or considered it dead";
     }
-    Iterable<Member> members = lastSeen.getMembers();
-    long all = StreamSupport.stream(members.spliterator(), false).count();
-    String more = unreachable.size() > NAMED ? ", ..." : "";
-    return unreachable.stream()
-        .limit(NAMED)
-        .collect(
-            Collectors.joining(
-                ", ",
-                "it could not reach " + unreachable.size() + " of the " + all + " nodes, ",
-                more));
+    return "it could not reach %d of the %d nodes, %s%s"
+        .formatted(
+            unreachable.size(),
+            lastSeen.members().size(),
+            String.join(", ", unreachable.stream().limit(NAMED).toList()),
+            unreachable.size() > NAMED ? ", ..." : "");
   }
 }

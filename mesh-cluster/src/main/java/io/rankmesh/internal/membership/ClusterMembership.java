@@ -5,18 +5,17 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent;
-import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.controlplane.Membership;
 import io.rankmesh.internal.controlplane.MembershipEvent;
+import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.downing.CreatorProbe;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.StreamSupport;
 
 /** The control plane's view of Akka Cluster. */
 public record ClusterMembership(ActorSystem<?> system, Cluster cluster) implements Membership {
@@ -34,13 +33,9 @@ public record ClusterMembership(ActorSystem<?> system, Cluster cluster) implemen
         ClusterEvent.ReachabilityEvent.class);
   }
 
-  static ClusterNode node(Member member) {
-    return new ClusterNode(member.address().toString(), member.uniqueAddress().longUid());
-  }
-
   @Override
   public List<String> nodes() {
-    return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
+    return ClusterState.members(cluster.state())
         .filter(member -> member.hasRole(MeshRoles.SYSTEM) || member.hasRole(MeshRoles.HOST))
         .filter(member -> !member.status().equals(MemberStatus.down()))
         .map(member -> member.address().toString())
@@ -50,7 +45,7 @@ public record ClusterMembership(ActorSystem<?> system, Cluster cluster) implemen
 
   @Override
   public boolean isMember(ClusterNode node) {
-    return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
+    return ClusterState.members(cluster.state())
         .anyMatch(member -> member.uniqueAddress().longUid() == node.uid());
   }
 
@@ -65,9 +60,8 @@ public record ClusterMembership(ActorSystem<?> system, Cluster cluster) implemen
    */
   @Override
   public void down(ClusterNode node) {
-    Iterable<Member> members = cluster.state().getMembers();
-    StreamSupport.stream(members.spliterator(), false)
-        .filter(member -> node(member).equals(node))
+    ClusterState.members(cluster.state())
+        .filter(member -> ClusterState.node(member).equals(node))
         .forEach(member -> cluster.down(member.address()));
   }
 }

@@ -1,12 +1,13 @@
 package io.rankmesh.internal.membership;
 
+import static io.rankmesh.internal.downing.ClusterState.reachable;
+import static io.rankmesh.internal.downing.ClusterState.up;
+
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ClusterEvent.CurrentClusterState;
-import akka.cluster.Member;
-import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.settings.MeshProps;
@@ -14,8 +15,6 @@ import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /**
  * Tells applications outside the cluster where the control plane nodes are now. An update may
@@ -65,17 +64,6 @@ public final class ContactList {
     return 2L * nodes.size() > up(state, MeshRoles.SYSTEM).count()
         ? Optional.of(new Contacts(nodes, hosts))
         : Optional.empty();
-  }
-
-  private static Stream<ClusterNode> reachable(CurrentClusterState state, String role) {
-    return up(state, role)
-        .filter(member -> !state.getUnreachable().contains(member))
-        .map(up -> new ClusterNode(up.address().toString(), up.uniqueAddress().longUid()));
-  }
-
-  private static Stream<Member> up(CurrentClusterState state, String role) {
-    return StreamSupport.stream(state.getMembers().spliterator(), false)
-        .filter(member -> member.hasRole(role) && member.status().equals(MemberStatus.up()));
   }
 
   /** Asks whichever node runs at an address. There may be no reply. */

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.membership;
 
-import akka.actor.Address;
+import static io.rankmesh.internal.downing.ClusterState.members;
+
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -11,11 +12,11 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
-import akka.cluster.MemberStatus;
 import io.rankmesh.MeshException;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.discovery.SeedDiagnosis;
+import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.ProtocolMessage;
@@ -25,8 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /**
  * Downs unreachable members that the operator declares stopped, and releases their leases. Runs on
@@ -104,21 +103,19 @@ public final class ManualDowning {
       if (member.filter(state.getUnreachable()::contains).isEmpty() && awaited.isEmpty()) {
         String cause = member.isPresent() ? "is reachable from" : "is not in the cluster of";
         String refusal = "node %s %s %s".formatted(node, cause, cluster.selfAddress());
-        return new Reply(Optional.of(refusal), unreachable(state, List.of()));
+        return new Reply(Optional.of(refusal), ClusterState.unreachable(state));
       }
       member.filter(state.getUnreachable()::contains).ifPresent(stopped::add);
       exited.addAll(awaited);
     }
     context.setLoggerName(ManualDowning.class);
     context.getLog().warn("downing {} at the operator's request", String.join(", ", nodes));
-    stopped.forEach(member -> exited.add(ClusterMembership.node(member)));
+    stopped.forEach(member -> exited.add(ClusterState.node(member)));
     exited.forEach(node -> Leases.get(system).reportExit(node, List.of()));
     stopped.forEach(member -> cluster.down(member.address()));
-    return new Reply(Optional.empty(), unreachable(state, stopped));
-  }
-
-  private static Stream<Member> members(CurrentClusterState state) {
-    return StreamSupport.stream(state.getMembers().spliterator(), false);
+    List<String> others = new ArrayList<>(ClusterState.unreachable(state));
+    stopped.forEach(member -> others.remove(member.address().toString()));
+    return new Reply(Optional.empty(), others);
   }
 
   private static Optional<Member> member(CurrentClusterState state, String node) {
@@ -129,42 +126,24 @@ public final class ManualDowning {
     return address.equals(node) || address.endsWith("@" + node);
   }
 
-  private static List<String> unreachable(CurrentClusterState state, List<Member> except) {
-    return state.getUnreachable().stream()
-        .filter(member -> !member.status().equals(MemberStatus.down()) && !except.contains(member))
-        .map(Member::address)
-        .map(Address::toString)
-        .sorted()
-        .toList();
-  }
-
   /**
    * Asks the first contact that responds to down the nodes. Completes with the other unreachable
    * members, or fails with {@link MeshException}.
    */
   public static CompletableFuture<List<String>> request(
       ActorSystem<?> system, List<String> contacts, List<String> nodes, Duration timeout) {
-    return firstToRespond(system, contacts, timeout)
+    List<String> paths = contacts.stream().map(contact -> contact + "/system/" + NAME).toList();
+    return SeedDiagnosis.firstToRespond(system, paths, timeout)
         .thenCompose(
             member ->
                 Background.fromAkka(
                     AskPattern.<Down, Reply>ask(
-                        member, replyTo -> new Down(nodes, replyTo), timeout, system.scheduler())))
+                        Adapter.toTyped(member),
+                        replyTo -> new Down(nodes, replyTo),
+                        timeout,
+                        system.scheduler())))
         .exceptionallyCompose(silent -> noReply(system, contacts))
         .thenApply(ManualDowning::result);
-  }
-
-  private static CompletableFuture<ActorRef<Down>> firstToRespond(
-      ActorSystem<?> system, List<String> contacts, Duration timeout) {
-    CompletableFuture<ActorRef<Down>> first = new CompletableFuture<>();
-    CompletableFuture.allOf(
-            contacts.stream()
-                .map(contact -> system.classicSystem().actorSelection(contact + "/system/" + NAME))
-                .map(actor -> Background.fromAkka(actor.resolveOne(timeout)))
-                .map(found -> found.thenAccept(actor -> first.complete(Adapter.toTyped(actor))))
-                .toArray(CompletableFuture<?>[]::new))
-        .handle((all, failure) -> failure != null && first.completeExceptionally(failure));
-    return first;
   }
 
   private static CompletableFuture<Reply> noReply(ActorSystem<?> system, List<String> contacts) {

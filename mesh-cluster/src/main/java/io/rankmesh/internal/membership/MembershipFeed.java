@@ -1,5 +1,6 @@
 package io.rankmesh.internal.membership;
 
+import static io.rankmesh.internal.downing.ClusterState.node;
 import static java.util.Objects.requireNonNull;
 
 import akka.actor.AddressFromURIString;
@@ -18,6 +19,7 @@ import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.controlplane.MembershipEvent.NodeRemoved;
 import io.rankmesh.internal.controlplane.MembershipEvent.NodeUnreachable;
+import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.downing.LeaseSettings;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.downing.ProcessProbe;
@@ -127,7 +129,7 @@ final class MembershipFeed {
     state.getMembers().forEach(member -> nodes.add(node(member)));
     stored.stream()
         .filter(nodes::add)
-        .forEach(host -> loseFormerMember(host, Leases.isRemoved(host, state)));
+        .forEach(host -> loseFormerMember(host, ClusterState.isRemoved(state, host)));
     state.getUnreachable().forEach(member -> report(new NodeUnreachable(node(member))));
     state.getMembers().forEach(this::onMember);
     return report(new MembershipEvent.Members(nodes));
@@ -148,14 +150,14 @@ final class MembershipFeed {
           ? loseFormerMember(node, true)
           : lose(node, Optional.empty());
     }
-    if (isHost
-        && (status.equals(MemberStatus.joining()) || status.equals(MemberStatus.weaklyUp()))) {
+    if (isHost && status.equals(MemberStatus.joining())) {
       // Report the new host first, because the loss of the old one may complete a shutdown.
       report(new MembershipEvent.HostJoining(node));
     }
     // A new member proves that the earlier process at its address has exited.
     stopped(old -> old.address().equals(node.address()));
-    if (isHost && status.equals(MemberStatus.up())) {
+    // A host is only weakly up while any member is unreachable, and may have to replace that one.
+    if (isHost && (status.equals(MemberStatus.up()) || status.equals(MemberStatus.weaklyUp()))) {
       ProcAddress agent = new ProcAddress(member.address() + "/system/" + NodeActors.HOST_AGENT);
       report(new MembershipEvent.HostUp(node, agent, member.appVersion().version()));
     } else if ((isHost || member.hasRole(MeshRoles.SYSTEM))
@@ -241,9 +243,5 @@ final class MembershipFeed {
   private Behavior<Command> report(MembershipEvent event) {
     subscriber.tell(event);
     return Behaviors.same();
-  }
-
-  private static ClusterNode node(Member member) {
-    return ClusterMembership.node(member);
   }
 }

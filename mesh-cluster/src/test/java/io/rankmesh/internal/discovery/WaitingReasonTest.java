@@ -69,7 +69,8 @@ class WaitingReasonTest {
     assertThat(new WaitingReason("d", true, false, SEEDS).noCluster()).contains("including itself");
     assertThat(
             new WaitingReason("a", true, false, settings(Optional.empty(), List.of()))
-                .notAdmitted())
+                .notAdmitted(List.of()))
         .contains("all 3", "--seed");
+    assertThat(discovering.notAdmitted(List.of("h2"))).contains("h2").doesNotContain("majority");
   }
 }

@@ -1,82 +1,121 @@
 package io.rankmesh.internal.downing;
 
-import io.rankmesh.internal.downing.PartitionDecision.Loss;
+import io.rankmesh.internal.downing.DowningStrategy.Wait;
+import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Gives the tests of other packages the {@link DowningStrategy} and the lease of one node. */
+/**
+ * Gives the tests of other packages the {@link DowningStrategy}, the {@link LeaseExpiry} and the
+ * {@link LeaseLedger} of one node.
+ */
 public final class DowningAdapter {
-  private static final Verdict IDLE = new Verdict(Set.of(), Set.of(), false, false);
+  private static final Verdict IDLE = new Verdict(Set.of(), false, Set.of(), false);
 
   private final String self;
   private final DowningStrategy strategy;
   private final LeaseExpiry lease;
-  private final Set<String> present = new HashSet<>();
-  private Roster roster = new Roster(List.of());
+  private final LeaseLedger ledger;
+  private final Set<String> notDown = new HashSet<>();
+  private final Set<String> exiting = new HashSet<>();
+  private Members members = new Members(List.of());
 
   /** The majority with which nothing was left to decide, or 0. Repeating that only costs time. */
   private int idleWith;
 
-  /** A member of the cluster, which is either a voter or a host. */
-  public record Member(String name, boolean isVoter, boolean hasBeenUp, boolean isDown) {}
+  /** A member of the cluster. Its status is the name of a {@link Members.Status}. */
+  public record Member(
+      String name, boolean isControlPlane, boolean isHost, String status, boolean isDown) {}
 
-  /**
-   * See {@link DowningStrategy.Verdict}.
-   *
-   * @param called the missing voters, if the node waits for the control plane
-   */
-  public record Verdict(Set<String> down, Set<String> called, boolean hadSole, boolean mustExit) {}
+  /** See {@link DowningStrategy.Verdict}. */
+  public record Verdict(
+      Set<String> down, boolean lacksControlPlane, Set<String> missing, boolean mustExit) {}
 
   public DowningAdapter(String self, Duration stableAfter, LeaseSettings settings, long nowNs) {
     this.self = self;
+    this.ledger = new LeaseLedger(self);
     this.strategy = new DowningStrategy(self, stableAfter, settings);
-    this.lease = new LeaseExpiry(settings, nowNs);
+    this.lease = new LeaseExpiry(self, settings, nowNs);
   }
 
   /** Sets the members, as {@link ClusterView} does. */
-  public void see(List<Member> members) {
-    boolean areFounders = members.stream().noneMatch(Member::hasBeenUp);
-    List<Roster.Node> nodes = new ArrayList<>();
-    present.clear();
-    for (Member it : members) {
-      Roster.Status admitted = it.isDown ? Roster.Status.LEAVING : Roster.Status.UP;
-      Roster.Status status = it.hasBeenUp ? admitted : Roster.Status.JOINING;
+  public void see(List<Member> all, long nowNs) {
+    List<Members.Node> nodes = new ArrayList<>();
+    notDown.clear();
+    for (Member it : all) {
       nodes.add(
-          new Roster.Node(
-              it.name, it.isVoter, !it.isVoter, areFounders ? Roster.Status.UP : status));
+          new Members.Node(
+              it.name, it.isControlPlane, it.isHost, Members.Status.valueOf(it.status)));
       if (!it.isDown) {
-        present.add(it.name);
+        notDown.add(it.name);
       }
     }
-    roster = new Roster(nodes);
+    members = new Members(nodes);
+    exiting.addAll(members.names(node -> node.status() == Members.Status.EXITING));
+    lease.see(members, ledger.exited(), nowNs);
+    ledger.see(members);
     idleWith = 0;
   }
 
   /** Decides, given the members that each observer can't reach. */
-  public Verdict decide(
-      Map<String, Set<String>> lost, Set<String> exited, int majority, long nowNs) {
-    boolean isComplete = lost.isEmpty() && exited.isEmpty();
+  public Verdict decide(Map<String, Set<String>> lost, int majority, long nowNs) {
+
+    boolean isComplete = lost.isEmpty() && Collections.disjoint(ledger.exited(), notDown);
     if (isComplete && idleWith == majority) {
       return IDLE;
     }
-    List<Loss> losses = new ArrayList<>();
-    lost.forEach((observer, nodes) -> nodes.forEach(node -> losses.add(new Loss(observer, node))));
-    Set<String> silent = lost.getOrDefault(self, Set.of());
-    var seen = new DowningStrategy.Observation(roster, present, losses, silent, exited, majority);
+    List<Unreachable> reports = new ArrayList<>();
+    lost.forEach((by, nodes) -> nodes.forEach(node -> reports.add(new Unreachable(by, node))));
+    Set<String> unreachable = new HashSet<>();
+    reports.stream()
+        .filter(it -> notDown.contains(it.observer()))
+        .forEach(it -> unreachable.add(it.subject()));
+    unreachable.retainAll(notDown);
+    unreachable.removeAll(exiting);
+    var seen =
+        new DowningStrategy.Observation(
+            members,
+            notDown,
+            unreachable,
+            reports,
+            lost.getOrDefault(self, Set.of()),
+            ledger.exited(),
+            ledger.extending(),
+            majority);
     DowningStrategy.Verdict verdict = strategy.at(seen, nowNs);
-    boolean waits = verdict.waitsFor() == DowningStrategy.Wait.CONTROL_PLANE;
-    idleWith = isComplete && !waits ? majority : 0;
-    Set<String> called = waits ? verdict.missingVoters() : Set.of();
-    boolean hadSole = called.size() == 1 && called.containsAll(roster.voters());
-    return new Verdict(verdict.down(), called, hadSole, verdict.mustExit());
+    Wait wait = verdict.waitsFor();
+    idleWith = isComplete && wait == Wait.NOTHING ? majority : 0;
+    boolean lacksControlPlane = wait == Wait.CONTROL_PLANE || wait == Wait.ADMISSION;
+    return new Verdict(verdict.down(), lacksControlPlane, verdict.missing(), verdict.mustExit());
+  }
+
+  public boolean ask(boolean hasRanks, long nowNs) {
+    return lease.ask(hasRanks, nowNs);
+  }
+
+  public void confirm(String member, boolean isExtending, long nowNs) {
+    ledger.confirmed(member, nowNs, isExtending);
   }
 
   public void confirmed(String member, LeaseSettings settings, long nowNs) {
-    lease.confirmed(member, nowNs, settings, roster, nowNs);
+    lease.confirmed(member, nowNs, settings, nowNs);
+  }
+
+  public void exited(String member) {
+    ledger.exited(member);
+  }
+
+  public void released(String member) {
+    ledger.released(member, members);
+  }
+
+  public boolean hasExited(String member) {
+    return ledger.hasExited(member);
   }
 
   public boolean holdsLease(long nowNs) {

@@ -1,12 +1,14 @@
 package io.rankmesh.internal.downing;
 
+import static io.rankmesh.internal.downing.Clusters.seconds;
 import static io.rankmesh.internal.downing.PartitionDecisionTest.words;
-import static io.rankmesh.internal.downing.Rosters.seconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.internal.downing.DowningStrategy.Observation;
 import io.rankmesh.internal.downing.DowningStrategy.Verdict;
 import io.rankmesh.internal.downing.DowningStrategy.Wait;
+import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
@@ -16,47 +18,54 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DowningStrategyTest {
   @Test
-  @DisplayName("SY-8: a voter that has joined old hosts waits only for the grace period for others")
-  void aLoneVoterGivesUp() {
-    Roster roster = Rosters.of("s1 h1");
-    var alone = Rosters.partition(roster, Set.of("s1", "h1"), Set.of(), 2);
+  @DisplayName(
+      "SY-8: a system node that has joined old hosts waits only for the tolerated outage for others")
+  void aLoneNodeGivesUp() {
+    Members members = Clusters.of("s1 h1");
+    var alone = Clusters.partition(members, Set.of("s1", "h1"), Set.of(), 2);
 
-    assertThat(Rosters.after(599, "s1", alone).mustExit()).isFalse();
-    assertThat(Rosters.after(600, "s1", alone).mustExit()).isTrue();
+    assertThat(Clusters.after(599, "s1", alone).mustExit()).isFalse();
+    assertThat(Clusters.after(600, "s1", alone).mustExit()).isTrue();
   }
 
   @ParameterizedTest(name = "{0}")
-  @DisplayName("SY-3: a side removes the others, or waits until the grace period is over")
+  @DisplayName("SY-3: a side removes the others, or waits until the tolerated outage is over")
   @CsvSource({
     "a loss is not stable yet, s1 s2 s3 h1 h2, s1 s2 h1, 6, '', NOTHING, false",
     "a quorum removes the others, s1 s2 s3 h1 h2, s1 s2 h1, 7, s3 h2, NOTHING, false",
-    "hosts leave that to the voters, s1 s2 s3 h1 h2, h1 s1 s2, 7, '', NOTHING, false",
-    "only one voter does that, s1 s2 s3 h1 h2, s2 s1 h1, 7, '', NOTHING, false",
+    "hosts leave that to the system nodes, s1 s2 s3 h1 h2, h1 s1 s2, 7, '', NOTHING, false",
+    "only one system node does that, s1 s2 s3 h1 h2, s2 s1 h1, 7, '', NOTHING, false",
     "the minority waits, s1 s2 s3 h1, s1 h1, 599, '', CONTROL_PLANE, false",
     "the minority's host waits, s1 s2 s3 h1, h1 s1, 599, '', CONTROL_PLANE, false",
     "a node that is alone waits, s1 s2 s3 h1 h2 h3, h1, 599, '', CONTROL_PLANE, false",
-    "the minority exits after the grace period, s1 s2 s3 h1, s1 h1, 600, '', CONTROL_PLANE, true",
-    "a downed voter counts until its removal, s1 s2 -s3, s1, 7, '', CONTROL_PLANE, false",
-    "one of two voters has most hosts, s1 s2 h1, s1 h1, 7, s2, CONTROL_PLANE, false",
+    "the minority exits after the tolerated outage, s1 s2 s3 h1, s1 h1, 600, '', CONTROL_PLANE, true",
+    "a downed system node counts until its removal, s1 s2 -s3, s1, 7, '', CONTROL_PLANE, false",
+    "two system nodes remain and one has most hosts, s1 s2 h1, s1 h1, 7, s2, CONTROL_PLANE, false",
     "the other one waits, s1 s2 h1, s2, 7, '', CONTROL_PLANE, false",
-    "a sole voter has half of the hosts, s1 h1 h2, s1 h1, 7, h2, NOTHING, false",
+    "a sole system node has half of the hosts, s1 h1 h2, s1 h1, 7, h2, NOTHING, false",
     "the other half waits, s1 h1 h2, h2, 7, '', CONTROL_PLANE, false",
-    "a sole voter has lost most hosts, s1 h1 h2 h3, s1 h1, 610, '', HOSTS, false",
-    "three voters have lost most hosts, s1 s2 s3 h1 h2 h3, s1 s2 s3 h1, 610, '', HOSTS, false",
+    "a sole system node has lost most hosts, s1 h1 h2 h3, s1 h1, 599, '', HOSTS, false",
+    "three system nodes have lost most hosts, s1 s2 s3 h1 h2 h3, s1 s2 s3 h1, 599, '', HOSTS, false",
+    "their extension may have just ended, s1 h1 h2 h3, s1 h1, 606, '', NOTHING, false",
     "those hosts wait, s1 h1 h2 h3, h2 h3, 599, '', CONTROL_PLANE, false",
-    "they exit after the grace period, s1 h1 h2 h3, h2 h3, 600, '', CONTROL_PLANE, true",
-    "the sole voter then continues, s1 h1 h2 h3, s1 h1, 611, h2 h3, HOSTS, false",
-    "so do most of three, s1 s2 s3 h1 h2 h3, s1 s2 h1, 611, s3 h2 h3, HOSTS, false",
+    "they exit after the tolerated outage, s1 h1 h2 h3, h2 h3, 600, '', CONTROL_PLANE, true",
+    "the sole system node then continues, s1 h1 h2 h3, s1 h1, 607, h2 h3, NOTHING, false",
+    "so do most of three, s1 s2 s3 h1 h2 h3, s1 s2 h1, 607, s3 h2 h3, NOTHING, false",
     "the only host waits, s1 h1, h1, 7, '', CONTROL_PLANE, false",
     "new hosts do not outvote it, s1 h1 +h2 +h3, s1 h2 h3, 7, '', HOSTS, false",
-    "lost newcomers block nothing, s1 +s2 +h1, s1, 7, s2 h1, NOTHING, false",
-    "most hosts admit a restarted voter, +s1 h1 h2 h3, h1 h2 s1, 7, h3, NOTHING, false"
+    "a further system node that was never up blocks nothing, s1 +s2, s1, 7, s2, NOTHING, false",
+    "a restarted system node waits with half of the hosts, +s1 h1 h2, s1 h1, 599, '', CONTROL_PLANE, false",
+    "it gives up with them, +s1 h1 h2, s1 h1, 600, '', CONTROL_PLANE, true",
+    "a new cluster waits for a majority, +s1 +h1, s1 h1, 9, '', ADMISSION, false",
+    "it gives up after the tolerated silence, +s1 +h1, h1 s1, 10, '', ADMISSION, true",
+    "so does a system node whose hosts are all gone, +s1 h1, s1, 10, '', ADMISSION, true",
+    "most hosts admit a restarted system node, +s1 h1 h2 h3, h1 h2 s1, 7, h3, CONTROL_PLANE, false"
   })
   void decides(
       String what, String nodes, String side, int seconds, String down, Wait wait, boolean exits) {
     Verdict verdict =
-        Rosters.after(
-            seconds, side.split(" ")[0], Rosters.partition(Rosters.of(nodes), words(side)));
+        Clusters.after(
+            seconds, side.split(" ")[0], Clusters.partition(Clusters.of(nodes), words(side)));
 
     assertThat(verdict.down()).isEqualTo(words(down));
     assertThat(verdict.waitsFor()).isEqualTo(wait);
@@ -67,51 +76,168 @@ class DowningStrategyTest {
   @DisplayName("SY-3: a certain exit removes a node at once, and may give the rest a quorum")
   @CsvSource({
     "a host has exited, s1 h1, s1, h1, 0, h1",
-    "the sole voter has exited, s1 h1, h1, s1, 0, s1",
-    "most voters have exited, s1 s2 s3, s3, s1 s2, 0, s1 s2",
-    "one of two lost voters can't grant leases, s1 s2 s3 h1, s1 h1, s2, 7, s2 s3",
-    "two of three lost voters can't either, s1 s2 s3 s4 s5 h1, s1 s2 h1, s3, 7, s3 s4 s5",
-    "three of four lost voters can, s1 s2 s3 s4 s5 h1, s1 h1, s2, 599, s2",
-    "hosts decide if no voter is left, s1 s2 s3 h1 h2 h3, h1 h2, s1 s2, 7, s1 s2 s3 h3",
+    "the sole system node has exited, s1 h1, h1, s1, 0, s1",
+    "most system nodes have exited, s1 s2 s3, s3, s1 s2, 0, s1 s2",
+    "one of two lost system nodes can't grant leases, s1 s2 s3 h1, s1 h1, s2, 7, s2 s3",
+    "two of three lost system nodes can't either, s1 s2 s3 s4 s5 h1, s1 s2 h1, s3, 7, s3 s4 s5",
+    "three of four lost system nodes can, s1 s2 s3 s4 s5 h1, s1 h1, s2, 599, s2",
+    "hosts decide if no system node is left, s1 s2 s3 h1 h2 h3, h1 h2, s1 s2, 7, s1 s2 s3 h3",
     "but not a minority of them, s1 s2 s3 h1 h2 h3, h1, s1 s2, 599, s1 s2",
-    "an exited host does not count against the voters, s1 s2 s3 -h1, s2 s3, h1, 7, s1 h1",
+    "an exited host does not count against the system nodes, s1 s2 s3 -h1, s2 s3, h1, 7, s1 h1",
     "nor against the other hosts, s1 h1 h2 h3 h4, h1 h2, s1 h3, 7, s1 h3 h4",
-    "nor does it count for anyone, s1 h1 -h2, s1, h2, 7, h2"
+    "a downed one counts for nobody, s1 h1 -h2, s1, h2, 7, h2",
+    "one that is up still counts against an extension, s1 h1 h2, s1, h2, 7, h1 h2"
   })
   void certainExits(
       String what, String nodes, String side, String exited, int seconds, String down) {
-    Roster roster = Rosters.of(nodes);
+    Members members = Clusters.of(nodes);
     Observation seen =
-        Rosters.partition(roster, words(side), words(exited), roster.voters().size() / 2 + 1);
+        Clusters.partition(
+            members, words(side), words(exited), members.controlPlane().size() / 2 + 1);
 
-    assertThat(Rosters.after(seconds, side.split(" ")[0], seen).down()).isEqualTo(words(down));
+    assertThat(Clusters.after(seconds, side.split(" ")[0], seen).down()).isEqualTo(words(down));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @DisplayName(
+      "SY-3: silent hosts hold up the control plane only if they can extend the lease of one with ranks")
+  @CsvSource({
+    "the only host is idle, s1 h1, s1, '', h1",
+    "the only host has ranks, s1 h1, s1, h1, ''",
+    "most hosts are idle, s1 h1 h2 h3, s1 h1, h1, h2 h3",
+    "an idle host can help another, s1 h1 h2 h3, s1 h1, h2, ''",
+    "idle hosts may have found the other control plane nodes, s1 s2 s3 h1, s1, '', ''"
+  })
+  void idleHosts(String what, String nodes, String side, String withRanks, String down) {
+    Observation seen = Clusters.partition(Clusters.of(nodes), words(side));
+
+    assertThat(Clusters.after(7, "s1", Clusters.withRanksOn(words(withRanks), seen)).down())
+        .isEqualTo(words(down));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @DisplayName("SY-3: members that join or leave while another is unreachable change no quorum")
+  @CsvSource({
+    "a new host vanishes, s1 h1 h2, s1 h1 h2 +h3, '', h2 h3",
+    "the other host stops, s1 h1 h2, s1 -h1 h2, h1, h1 h2",
+    "a host was joining before and may be up, s1 h1 h2 +h3, s1 h1 h2 +h3, '', ''",
+    "a late promotion counts, s1 h1 h2, s1 h1 h2 h3, '', ''"
+  })
+  void countsTheConvergedMembers(
+      String what, String before, String now, String exited, String down) {
+    Set<String> side = new HashSet<>(words("s1 h1"));
+    DowningStrategy strategy = new DowningStrategy("s1", Clusters.STABLE, Clusters.LEASES);
+    strategy.at(Clusters.partition(Clusters.of(before), side), 0);
+    side.removeAll(words(exited));
+    Observation seen = Clusters.partition(Clusters.of(now), side, words(exited), 1);
+    strategy.at(seen, 0);
+
+    assertThat(strategy.at(seen, seconds(7)).down()).isEqualTo(words(down));
   }
 
   @Test
   @DisplayName(
-      "SY-3: a voter gives up most hosts only if it has not heard from them for the grace period")
+      "SY-3: the extension of a host that is down but can't be removed ends like any other")
+  void aDownedHostHoldsUpNobodyForEver() {
+    Observation seen = Clusters.partition(Clusters.of("s1 -h1 +h2"), words("s1"));
+    Observation downed =
+        new Observation(
+            seen.members(),
+            words("s1 h2"),
+            words("h2"),
+            seen.reports(),
+            seen.silent(),
+            Set.of(),
+            words("h1"),
+            1);
+
+    assertThat(Clusters.after(599, "s1", downed).down()).isEmpty();
+    assertThat(Clusters.after(607, "s1", downed).down()).containsExactly("h2");
+  }
+
+  @Test
+  @DisplayName("SY-3: a host that joins between two partitions counts in the second")
+  void countsAgainAfterConvergence() {
+    DowningStrategy strategy = new DowningStrategy("s1", Clusters.STABLE, Clusters.LEASES);
+    strategy.at(Clusters.partition(Clusters.of("s1 h1 h2"), words("s1 h2")), 0);
+    Observation seen = Clusters.partition(Clusters.of("s1 h1 h2 +h3"), words("s1 h1"));
+    strategy.at(seen, 0);
+
+    assertThat(strategy.at(seen, seconds(7)).down()).isEmpty();
+  }
+
+  @Test
+  @DisplayName(
+      "SY-8: a new cluster that no majority joins is downed, even if a host has promoted its members")
+  void abandonsANewCluster() {
+    DowningStrategy strategy = new DowningStrategy("s1", Clusters.STABLE, Clusters.LEASES);
+    strategy.at(Clusters.reported("s1", Clusters.of("+s1"), List.of(), 2), 0);
+    Observation promoted = Clusters.reported("s1", Clusters.of("s1 h1"), List.of(), 2);
+
+    assertThat(strategy.at(promoted, seconds(9)).down()).isEmpty();
+    assertThat(strategy.at(promoted, seconds(10)))
+        .isEqualTo(new Verdict(words("h1"), Wait.ADMISSION, Set.of(), true));
+  }
+
+  @Test
+  @DisplayName("SY-3: most hosts down silent control plane nodes that are too few to grant a lease")
+  void twoOfThreeRemainingNodesVanish() {
+    Observation seen = Clusters.partition(Clusters.of("s1 s2 s3 h1"), words("s1 h1"), Set.of(), 3);
+
+    assertThat(Clusters.after(7, "s1", seen).down()).containsExactly("s2", "s3");
+  }
+
+  @Test
+  @DisplayName("SY-3: a weakly up host keeps its ranks for the tolerated outage, like any other")
+  void aWeaklyUpHostWaitsForItsControlPlane() {
+    Members members = Clusters.of("s1 +h1");
+    DowningStrategy strategy = new DowningStrategy("h1", Clusters.STABLE, Clusters.LEASES);
+    strategy.at(Clusters.partition(members, words("s1 h1")), 0);
+    Observation alone = Clusters.partition(members, words("h1"));
+    strategy.at(alone, 0);
+
+    assertThat(strategy.at(alone, seconds(599)).mustExit()).isFalse();
+    assertThat(strategy.at(alone, seconds(600)).mustExit()).isTrue();
+  }
+
+  @Test
+  @DisplayName(
+      "SY-3: a host that nobody downs exits if its broken links keep it off the side that continues")
+  void brokenLinksHaveADeadline() {
+    Members members = Clusters.of("s1 h1 h2 h3");
+    List<Unreachable> reports = PartitionDecisionTest.losses("h1>h2 h1>h3 h2>h3");
+    Verdict verdict = Clusters.after(600, "h3", Clusters.reported("h3", members, reports, 1));
+
+    assertThat(verdict.waitsFor()).isEqualTo(Wait.OTHER_MEMBERS);
+    assertThat(verdict.mustExit()).isTrue();
+  }
+
+  @Test
+  @DisplayName(
+      "SY-3: a system node gives up most hosts only if it has not heard from them for the tolerated outage")
   void mostHostsThatOnlyOthersHaveLost() {
     Observation seen = observed("s1 s2 s3 h1", "s2>h1 s3>h1");
 
-    assertThat(Rosters.after(9999, "s1", seen).down()).isEmpty();
-  }
-
-  @Test
-  @DisplayName("SY-3: too few voters never give up most hosts, which may have found other voters")
-  void theLastVoterOfThree() {
-    Observation seen = Rosters.partition(Rosters.of("s1 h1 h2"), words("s1"), Set.of(), 2);
-
-    assertThat(Rosters.after(9999, "s1", seen).down()).isEmpty();
+    assertThat(Clusters.after(9999, "s1", seen).down()).isEmpty();
   }
 
   @Test
   @DisplayName(
-      "SY-3: a host waits for a control plane that returns just before the end of the grace period")
+      "SY-3: too few system nodes never give up most hosts, which may have found other system nodes")
+  void theLastNodeOfThree() {
+    Observation seen = Clusters.partition(Clusters.of("s1 h1 h2"), words("s1"), Set.of(), 2);
+
+    assertThat(Clusters.after(9999, "s1", seen).down()).isEmpty();
+  }
+
+  @Test
+  @DisplayName(
+      "SY-3: a host waits for a control plane that returns just before the end of the tolerated outage")
   void aLateReturn() {
-    Roster roster = Rosters.of("s1 s2 s3 h1");
-    DowningStrategy strategy = new DowningStrategy("h1", Rosters.STABLE, Rosters.LEASES);
-    strategy.at(Rosters.partition(roster, words("h1")), 0);
-    Observation returned = Rosters.partition(roster, words("h1"), words("s1 s2"), 2);
+    Members members = Clusters.of("s1 s2 s3 h1");
+    DowningStrategy strategy = new DowningStrategy("h1", Clusters.STABLE, Clusters.LEASES);
+    strategy.at(Clusters.partition(members, words("h1")), 0);
+    Observation returned = Clusters.partition(members, words("h1"), words("s1 s2"), 2);
 
     assertThat(strategy.at(returned, seconds(598)).mustExit()).isFalse();
     assertThat(strategy.at(returned, seconds(605)).down()).contains("s3");
@@ -119,9 +245,9 @@ class DowningStrategyTest {
   }
 
   @Test
-  @DisplayName("SY-3: a spare voter that can't reach the only host is removed instead of it")
+  @DisplayName("SY-3: a spare system node that can't reach the only host is removed instead of it")
   void aBrokenLinkToTheOnlyHost() {
-    assertThat(Rosters.after(7, "s1", observed("s1 s2 s3 h1", "s3>h1 h1>s3")).down())
+    assertThat(Clusters.after(7, "s1", observed("s1 s2 s3 h1", "s3>h1 h1>s3")).down())
         .containsExactly("s3");
   }
 
@@ -132,15 +258,15 @@ class DowningStrategyTest {
     String nodes = "s1 h1 h2 h3 h4 h5 h6 h7 h8 h9 h10 h11";
     Observation seen = observed(nodes, "h1>s1 h2>s1");
 
-    assertThat(words(nodes)).noneMatch(node -> Rosters.after(60, node, seen).mustExit());
-    assertThat(Rosters.after(7, "s1", seen).down()).containsExactly("h1", "h2");
+    assertThat(words(nodes)).noneMatch(node -> Clusters.after(60, node, seen).mustExit());
+    assertThat(Clusters.after(7, "s1", seen).down()).containsExactly("h1", "h2");
   }
 
   @Test
   @DisplayName("SY-3: each loss has its own timer, which stops when the node is reachable again")
   void timers() {
     String nodes = "s1 s2 s3 h1 h2 h3 h4";
-    DowningStrategy strategy = new DowningStrategy("s1", Rosters.STABLE, Rosters.LEASES);
+    DowningStrategy strategy = new DowningStrategy("s1", Clusters.STABLE, Clusters.LEASES);
     Observation everything = observed(nodes, "s1>h1 s1>h2 s1>s2 s1>s3");
     strategy.at(everything, 0);
     strategy.at(observed(nodes, "s1>h1"), seconds(1));
@@ -155,7 +281,7 @@ class DowningStrategyTest {
   @DisplayName("SY-3: when a partition heals, the hosts that return first do not outvote the rest")
   void aStaggeredReturn() {
     String nodes = "s1 h1 h2";
-    DowningStrategy strategy = new DowningStrategy("s1", Rosters.STABLE, Rosters.LEASES);
+    DowningStrategy strategy = new DowningStrategy("s1", Clusters.STABLE, Clusters.LEASES);
     strategy.at(observed(nodes, "s1>h1 s1>h2"), 0);
 
     assertThat(strategy.at(observed(nodes, "s1>h2"), seconds(30)).down()).isEmpty();
@@ -163,7 +289,7 @@ class DowningStrategyTest {
   }
 
   @ParameterizedTest(name = "{0}")
-  @DisplayName("a node that waits for the control plane names the voters that it lacks")
+  @DisplayName("a node that waits for the control plane names the system nodes that it lacks")
   @CsvSource({
     "one of two is unreachable, 2, s1 s2 h1, s1 s2 h1, h1>s2, s2",
     "half are too few for any majority, 1, s1 s2 h1, s1 s2 h1, h1>s2, s2",
@@ -171,23 +297,24 @@ class DowningStrategyTest {
     "the only one is unreachable, 1, s1 h1, s1 h1, h1>s1, s1",
     "the only one has left, 1, s1 h1, h1, '', s1"
   })
-  void missingVoters(
+  void missingNodes(
       String what, int majority, String before, String now, String losses, String missing) {
-    DowningStrategy strategy = new DowningStrategy("h1", Rosters.STABLE, Rosters.LEASES);
-    strategy.at(Rosters.reported("h1", Rosters.of(before), List.of(), majority), 0);
+    DowningStrategy strategy = new DowningStrategy("h1", Clusters.STABLE, Clusters.LEASES);
+    strategy.at(Clusters.reported("h1", Clusters.of(before), List.of(), majority), 0);
 
     Verdict verdict =
         strategy.at(
-            Rosters.reported("h1", Rosters.of(now), PartitionDecisionTest.losses(losses), majority),
+            Clusters.reported(
+                "h1", Clusters.of(now), PartitionDecisionTest.losses(losses), majority),
             seconds(1));
 
     assertThat(verdict.waitsFor()).isEqualTo(Wait.CONTROL_PLANE);
-    assertThat(verdict.missingVoters()).isEqualTo(words(missing));
+    assertThat(verdict.missing()).isEqualTo(words(missing));
   }
 
   private static Observation observed(String nodes, String losses) {
-    Roster roster = Rosters.of(nodes);
-    return Rosters.reported(
-        "s1", roster, PartitionDecisionTest.losses(losses), roster.voters().size() / 2 + 1);
+    Members members = Clusters.of(nodes);
+    return Clusters.reported(
+        "s1", members, PartitionDecisionTest.losses(losses), members.controlPlane().size() / 2 + 1);
   }
 }

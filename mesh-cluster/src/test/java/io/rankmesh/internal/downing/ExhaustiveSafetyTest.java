@@ -3,9 +3,9 @@ package io.rankmesh.internal.downing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.internal.downing.DowningStrategy.Observation;
-import io.rankmesh.internal.downing.PartitionDecision.Loss;
-import io.rankmesh.internal.downing.Roster.Node;
-import io.rankmesh.internal.downing.Roster.Status;
+import io.rankmesh.internal.downing.Members.Node;
+import io.rankmesh.internal.downing.Members.Status;
+import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashSet;
@@ -33,12 +33,12 @@ class ExhaustiveSafetyTest {
 
   /**
    * What two nodes can believe about a member at the same time. Akka advances a member only when
-   * all have seen its previous status. GONE also stands for a node that is not known yet.
+   * all have seen its previous status. EXITING also stands for a node that is not known yet.
    */
   private static final List<List<Status>> BELIEFS =
       List.of(
-          List.of(Status.GONE, Status.JOINING),
-          List.of(Status.JOINING, Status.GONE),
+          List.of(Status.EXITING, Status.JOINING),
+          List.of(Status.JOINING, Status.EXITING),
           List.of(Status.JOINING, Status.JOINING),
           List.of(Status.JOINING, Status.UP),
           List.of(Status.UP, Status.JOINING),
@@ -46,14 +46,14 @@ class ExhaustiveSafetyTest {
           List.of(Status.UP, Status.LEAVING),
           List.of(Status.LEAVING, Status.UP),
           List.of(Status.LEAVING, Status.LEAVING),
-          List.of(Status.LEAVING, Status.GONE),
-          List.of(Status.GONE, Status.LEAVING));
+          List.of(Status.LEAVING, Status.EXITING),
+          List.of(Status.EXITING, Status.LEAVING));
 
   @ParameterizedTest
   @DisplayName(
       "SY-3: whatever both sides believe, a side that is removed removes nobody and renews no lease")
   @ValueSource(strings = {"s1 h1 h2", "s1 s2 h1", "sh1 sh2 sh3", "s1 s2 s3 h1"})
-  void everyPartitionWithEveryPairOfRosters(String cluster) {
+  void everyPartitionWithEveryPairOfViews(String cluster) {
     List<String> nodes = List.of(cluster.split(" "));
     assertThat(partitions(nodes, List.of(), List.of(), Set.of(), 0)).as("removals").isPositive();
   }
@@ -62,7 +62,7 @@ class ExhaustiveSafetyTest {
   @Tag("nightly")
   @ValueSource(strings = {"s1 h1 h2 h3 h4", "s1 s2 h1 h2", "s1 s2 s3 h1 h2", "s1 s2 s3 s4 s5"})
   void largerClusters(String cluster) {
-    everyPartitionWithEveryPairOfRosters(cluster);
+    everyPartitionWithEveryPairOfViews(cluster);
   }
 
   /**
@@ -91,8 +91,8 @@ class ExhaustiveSafetyTest {
               List<Status> beliefs = BELIEFS.get(choice / 2);
               return partitions(
                   nodes,
-                  plus(ours, Rosters.node(name, beliefs.get(0))),
-                  plus(theirs, Rosters.node(name, beliefs.get(1))),
+                  plus(ours, Clusters.node(name, beliefs.get(0))),
+                  plus(theirs, Clusters.node(name, beliefs.get(1))),
                   choice % 2 == 0 ? side : Set.copyOf(plus(side, name)),
                   choice);
             })
@@ -100,7 +100,7 @@ class ExhaustiveSafetyTest {
   }
 
   private static boolean check(
-      Roster ours, Set<String> side, Roster theirs, Set<String> exited, int majority) {
+      Members ours, Set<String> side, Members theirs, Set<String> exited, int majority) {
     Set<String> removed = removed(ours, side, exited, majority);
     if (removed.isEmpty()) {
       return false;
@@ -120,18 +120,18 @@ class ExhaustiveSafetyTest {
 
   /** Returns the running nodes that a side removes, except for newcomers, which have no ranks. */
   private static Set<String> removed(
-      Roster roster, Set<String> side, Set<String> exited, int majority) {
+      Members members, Set<String> side, Set<String> exited, int majority) {
     return REMOVALS.computeIfAbsent(
-        List.of(roster, side, exited, majority),
-        key -> decide(Rosters.partition(roster, side, exited, majority), side));
+        List.of(members, side, exited, majority),
+        key -> decide(Clusters.partition(members, side, exited, majority), side));
   }
 
   private static Set<String> decide(Observation seen, Set<String> side) {
     Set<String> removed = new HashSet<>();
     side.stream()
-        .filter(seen.members()::contains)
-        .forEach(node -> removed.addAll(Rosters.after(SECONDS, node, seen).down()));
-    removed.removeAll(seen.roster().names(node -> node.status() == Status.JOINING));
+        .filter(seen.notDown()::contains)
+        .forEach(node -> removed.addAll(Clusters.after(SECONDS, node, seen).down()));
+    removed.removeAll(seen.members().names(node -> node.status() == Status.JOINING));
     removed.removeAll(seen.exited());
     return removed;
   }
@@ -146,49 +146,52 @@ class ExhaustiveSafetyTest {
       "SY-3: whichever one-way links break, nodes that are removed renew no lease and remove nobody among themselves")
   @ValueSource(strings = {"s1 h1 h2 h3", "s1 s2 h1 h2", "s1 s2 s3 h1"})
   void everySetOfReports(String cluster) {
-    Roster roster = Rosters.of(cluster);
-    Set<String> nodes = roster.names(node -> true);
-    List<Loss> links =
+    Members members = Clusters.of(cluster);
+    Set<String> nodes = members.names(node -> true);
+    List<Unreachable> links =
         nodes.stream()
-            .flatMap(a -> nodes.stream().filter(b -> !a.equals(b)).map(b -> new Loss(a, b)))
+            .flatMap(a -> nodes.stream().filter(b -> !a.equals(b)).map(b -> new Unreachable(a, b)))
             .toList();
-    int majority = roster.voters().size() / 2 + 1;
+    int majority = members.controlPlane().size() / 2 + 1;
     Set<Set<String>> removals = new HashSet<>();
     for (long broken = 0; broken < 1 << links.size(); broken++) {
-      List<Loss> losses = subset(links, broken);
+      List<Unreachable> losses = subset(links, broken);
       nodes.forEach(
           node ->
               removals.add(
-                  Rosters.after(SECONDS, node, Rosters.reported(node, roster, losses, majority))
+                  Clusters.after(SECONDS, node, Clusters.reported(node, members, losses, majority))
                       .down()));
     }
 
     assertThat(removals)
         .hasSizeGreaterThan(1)
-        .noneMatch(removed -> renews(roster, removed, majority));
+        .noneMatch(removed -> renews(members, removed, majority));
     removals.removeIf(
-        removed -> roster.voters().stream().filter(v -> !removed.contains(v)).count() < majority);
+        removed ->
+            members.controlPlane().stream().filter(v -> !removed.contains(v)).count() < majority);
     for (Set<String> removed : removals) {
       assertThat(removals)
-          .as("any two views that leave a control plane keep a common voter")
+          .as("any two views that leave a control plane keep a common control plane node")
           .allMatch(
               other ->
-                  roster.voters().stream()
+                  members.controlPlane().stream()
                       .anyMatch(v -> !removed.contains(v) && !other.contains(v)));
     }
   }
 
   /** Returns whether these nodes can extend a lease that was granted before the partition. */
-  private static boolean renews(Roster roster, Set<String> side, int majority) {
-    LeaseExpiry lease = new LeaseExpiry(Rosters.LEASES, 0);
-    lease.confirmed("s0", 0, Rosters.LEASES, Rosters.of("s0"), 0);
+  private static boolean renews(Members members, Set<String> side, int majority) {
+    LeaseExpiry lease = new LeaseExpiry("h0", Clusters.LEASES, -1);
+    lease.see(Clusters.of("s0"), Set.of(), 0);
+    lease.confirmed("s0", 0, Clusters.LEASES, 0);
     long before = lease.expiryNs();
-    side.forEach(node -> lease.confirmed(node, 1, Rosters.leases(majority), roster, 1));
+    lease.see(members, Set.of(), 1);
+    side.forEach(node -> lease.confirmed(node, 1, Clusters.leases(majority), 1));
     return lease.expiryNs() > before;
   }
 
-  private static Roster known(List<Node> nodes) {
-    return new Roster(nodes.stream().filter(node -> node.status() != Status.GONE).toList());
+  private static Members known(List<Node> nodes) {
+    return new Members(nodes.stream().filter(node -> node.status() != Status.EXITING).toList());
   }
 
   private static <T> List<T> plus(Collection<T> some, T more) {

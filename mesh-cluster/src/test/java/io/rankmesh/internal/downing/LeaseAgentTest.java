@@ -64,7 +64,8 @@ class LeaseAgentTest {
     state();
     long askedNs = System.nanoTime();
 
-    agent.tell(new Confirmed(new Confirm(self, self, askedNs), self, SETTINGS, true, List.of()));
+    agent.tell(
+        new Confirmed(new Confirm(self, self, askedNs, true), self, SETTINGS, true, List.of()));
 
     assertThat(state().expiryNs()).isEqualTo(askedNs + SETTINGS.duration().toNanos());
   }
@@ -77,8 +78,10 @@ class LeaseAgentTest {
     long askedNs = System.nanoTime();
 
     agent.tell(
-        new Confirmed(new Confirm(predecessor, self, askedNs), self, SETTINGS, true, List.of()));
-    agent.tell(new Confirmed(new Confirm(self, self, askedNs), self, SETTINGS, false, List.of()));
+        new Confirmed(
+            new Confirm(predecessor, self, askedNs, true), self, SETTINGS, true, List.of()));
+    agent.tell(
+        new Confirmed(new Confirm(self, self, askedNs, true), self, SETTINGS, false, List.of()));
 
     assertThat(state().expiryNs() - System.nanoTime()).isNotPositive();
   }
@@ -98,8 +101,8 @@ class LeaseAgentTest {
               Props.empty());
       String host = ClusterView.name(new ClusterNode(removed.system().address().toString(), 1));
 
-      agent.tell(new Confirm(host, self, 0));
-      agent.tell(new Confirm(host, "predecessor", 0));
+      agent.tell(new Confirm(host, self, 0, true));
+      agent.tell(new Confirm(host, "predecessor", 0, true));
 
       replies.expectMessage(new LeaseAgent.Exited("predecessor"));
     } finally {
@@ -117,11 +120,12 @@ class LeaseAgentTest {
 
   @Test
   @DisplayName("SY-3: a lease is no longer than the control plane node that confirms it allows")
-  void takesTheShorterLeaseOfTheVoter() {
-    LeaseSettings shorter = new LeaseSettings(Duration.ofMinutes(30), SETTINGS.grace(), 1);
+  void takesTheShorterLeaseOfTheControlPlane() {
+    LeaseSettings shorter = new LeaseSettings(Duration.ofMinutes(30), SETTINGS.outage(), 1);
     long askedNs = System.nanoTime();
 
-    agent.tell(new Confirmed(new Confirm(self, self, askedNs), self, shorter, true, List.of()));
+    agent.tell(
+        new Confirmed(new Confirm(self, self, askedNs, true), self, shorter, true, List.of()));
 
     assertThat(state().expiryNs()).isEqualTo(askedNs + shorter.duration().toNanos());
   }
@@ -130,7 +134,7 @@ class LeaseAgentTest {
   @DisplayName(
       "SY-3: a sole control plane node has an unlimited lease, but the last of three does not")
   void onlyASoleNodeHasAnUnlimitedLease() {
-    LeaseSettings ofThree = new LeaseSettings(SETTINGS.duration(), SETTINGS.grace(), 2);
+    LeaseSettings ofThree = new LeaseSettings(SETTINGS.duration(), SETTINGS.outage(), 2);
     AtomicReference<Leases.State> ofLast = new AtomicReference<>();
     ActorRef<Command> last = kit.spawn(LeaseAgent.create(ofThree, margin, () -> true, ofLast::set));
 
@@ -169,7 +173,7 @@ class LeaseAgentTest {
   void aDownedNodeIsNoMember() {
     Member downed = Cluster.get(kit.system()).selfMember().copy(MemberStatus.down());
 
-    assertThat(viewOf(downed).members()).isEmpty();
+    assertThat(viewOf(downed).notDown()).isEmpty();
   }
 
   @Test
@@ -177,22 +181,22 @@ class LeaseAgentTest {
     Member leaving = Cluster.get(kit.system()).selfMember().copy(MemberStatus.leaving());
     Member exiting = leaving.copy(MemberStatus.exiting());
 
-    assertThat(viewOf(leaving).roster().nodes())
-        .extracting(Roster.Node::status)
-        .containsExactly(Roster.Status.LEAVING);
-    assertThat(viewOf(exiting).roster().nodes())
-        .extracting(Roster.Node::status)
-        .containsExactly(Roster.Status.GONE);
+    assertThat(viewOf(leaving).members().nodes())
+        .extracting(Members.Node::status)
+        .containsExactly(Members.Status.LEAVING);
+    assertThat(viewOf(exiting).members().nodes())
+        .extracting(Members.Node::status)
+        .containsExactly(Members.Status.EXITING);
   }
 
   /** Sends a request in the name of the node's own agent, and returns the effect of the reply. */
-  private static boolean renewsTheLeaseOfItsNode(ActorRef<Command> voter) {
+  private static boolean renewsTheLeaseOfItsNode(ActorRef<Command> node) {
     Leases leases = Leases.get(kit.system());
     Waiting.until("the node's own agent", () -> leases.state().members().contains(self));
     long askedNs = leases.state().expiryNs() + Duration.ofDays(1).toNanos();
     String marker = UUID.randomUUID().toString();
-    voter.tell(new Confirm(self, self, askedNs));
-    voter.tell(new Confirm(self, marker, askedNs));
+    node.tell(new Confirm(self, self, askedNs, true));
+    node.tell(new Confirm(self, marker, askedNs, true));
     Waiting.until("both replies", () -> leases.state().released().contains(marker));
     return leases.state().expiryNs() - askedNs > 0;
   }

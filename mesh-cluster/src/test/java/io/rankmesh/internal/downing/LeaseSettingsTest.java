@@ -12,7 +12,7 @@ class LeaseSettingsTest {
   @ParameterizedTest
   @CsvSource({"mesh-system, 1, 1", "mesh-system, 3, 2", "mesh-system, 5, 3", "mesh-host, 5, 1"})
   @DisplayName(
-      "SY-3: a lease lasts as long as a node may be silent, and the voters set its majority")
+      "SY-3: a lease lasts as long as a node may be silent, and the control plane nodes set its majority")
   void followsTheClusterSettings(String role, int nodes, int majority) {
     String config =
         """
@@ -25,13 +25,13 @@ class LeaseSettingsTest {
             .formatted(role, nodes);
 
     assertThat(LeaseSettings.from(ConfigFactory.parseString(config)))
-        .isEqualTo(Rosters.leases(majority));
+        .isEqualTo(Clusters.leases(majority));
   }
 
   @Test
-  @DisplayName("SY-3: a host of a former cluster may also hold its lease for the grace period")
+  @DisplayName("SY-3: a host of a former cluster may also hold its lease for the tolerated outage")
   void aFormerClusterMayExtendLeases() {
-    assertThat(Rosters.LEASES.afterLoss(true)).hasSeconds(11);
-    assertThat(Rosters.LEASES.afterLoss(false)).hasSeconds(611);
+    assertThat(Clusters.LEASES.afterLoss(true)).hasSeconds(11);
+    assertThat(Clusters.LEASES.afterLoss(false)).hasSeconds(611);
   }
 }

@@ -2,7 +2,7 @@ package io.rankmesh.internal.downing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.internal.downing.PartitionDecision.Loss;
+import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -46,11 +46,11 @@ class PartitionDecisionTest {
   @Test
   @DisplayName("SY-3: both sides of a partition reach the same decision, regardless of node names")
   void bothSidesAgree() {
-    List<Loss> here = losses("s2>s1 s2>a s3>s1 s3>a b>s1 b>a");
-    List<Loss> there = losses("s1>s2 s1>s3 s1>b a>s2 a>s3 a>b");
+    List<Unreachable> here = losses("s2>s1 s2>a s3>s1 s3>a b>s1 b>a");
+    List<Unreachable> there = losses("s1>s2 s1>s3 s1>b a>s2 a>s3 a>b");
     Set<String> hosts = Set.of("a", "b");
 
-    for (List<Loss> seen : List.of(here, there)) {
+    for (List<Unreachable> seen : List.of(here, there)) {
       PartitionDecision sides = decide(THREE, hosts, seen);
       assertThat(sides.together()).containsExactlyInAnyOrder("s2", "s3", "b");
     }
@@ -62,9 +62,9 @@ class PartitionDecisionTest {
     for (long seed = 0; seed < 3_000; seed++) {
       Random random = new Random(seed);
       List<String> all = List.of("s1", "s2", "s3", "s4", "s5", "a", "b", "c", "d", "e");
-      List<Loss> losses = new ArrayList<>();
+      List<Unreachable> losses = new ArrayList<>();
       for (int i = random.nextInt(25); i > 0; i--) {
-        losses.add(new Loss(all.get(random.nextInt(10)), all.get(random.nextInt(10))));
+        losses.add(new Unreachable(all.get(random.nextInt(10)), all.get(random.nextInt(10))));
       }
       losses.removeIf(loss -> loss.observer().equals(loss.subject()));
       PartitionDecision sides =
@@ -89,16 +89,16 @@ class PartitionDecisionTest {
   }
 
   private static PartitionDecision decide(
-      Set<String> controlPlane, Set<String> others, List<Loss> losses) {
+      Set<String> controlPlane, Set<String> others, List<Unreachable> losses) {
     Set<String> all = new TreeSet<>(controlPlane);
     all.addAll(others);
     return PartitionDecision.of(all, controlPlane, 1, losses);
   }
 
-  static List<Loss> losses(String text) {
+  static List<Unreachable> losses(String text) {
     return words(text).stream()
         .map(word -> word.split(">"))
-        .map(pair -> new Loss(pair[0], pair[1]))
+        .map(pair -> new Unreachable(pair[0], pair[1]))
         .toList();
   }
 

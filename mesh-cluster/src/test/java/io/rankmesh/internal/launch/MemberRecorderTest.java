@@ -3,6 +3,8 @@ package io.rankmesh.internal.launch;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.cluster.Cluster;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
+import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.discovery.FormerCluster;
@@ -10,45 +12,74 @@ import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MemberRecorderTest {
-  @AutoClose("shutdownTestKit")
-  private final ActorTestKit survivor = node(MeshRoles.HOST);
+  private final List<ActorTestKit> kits = new ArrayList<>();
+  @TempDir private Path directory;
 
-  @AutoClose("shutdownTestKit")
-  private final ActorTestKit restarted = node(MeshRoles.SYSTEM);
+  @AfterEach
+  void stop() {
+    kits.forEach(ActorTestKit::shutdownTestKit);
+  }
 
   @Test
   @DisplayName(
       "before it joins, a restarted node tells the survivors that its predecessor has exited")
-  void declaresItsPredecessorStopped(@TempDir Path directory) {
-    Cluster cluster = Cluster.get(survivor.system());
-    cluster.join(cluster.selfAddress());
-    Leases leases = Leases.get(survivor.system());
-    ClusterNode predecessor = new ClusterNode(restarted.system().address().toString(), 1);
+  void declaresItsPredecessorStopped() throws IOException {
+    Cluster survivor = node(MeshRoles.HOST, "");
+    survivor.join(survivor.selfAddress());
+    Leases leases = Leases.get(kits.get(0).system());
+    ClusterNode predecessor =
+        new ClusterNode(node(MeshRoles.SYSTEM, "").selfAddress().toString(), 1);
+    store(List.of(survivor.selfAddress().toString()), predecessor);
 
-    MemberRecorder.start(
-        restarted.system(),
-        LastMembers.in(directory.resolve("store")),
-        new FormerCluster(List.of(cluster.selfAddress().toString()), List.of(predecessor)),
-        /* isNew= */ false,
-        new CompletableFuture<>());
+    Mesh.get(kits.get(1).system());
 
     Waiting.until("the report of the exit", () -> leases.isReleased(predecessor));
   }
 
-  private static ActorTestKit node(String role) {
-    return ActorTestKit.create(
-        NodeConfig.SYSTEM_NAME,
-        NodeConfig.withRoles(role)
-            .withAddress("127.0.0.1", ReservedPorts.next())
-            .over(ConfigFactory.defaultApplication()));
+  @Test
+  @DisplayName(
+      "a node of an application at a new address ends the wait for its predecessor's lease")
+  void anEmbeddedNodeDeclaresItsPredecessorStopped() throws IOException {
+    ClusterNode predecessor = new ClusterNode("akka://mesh@192.0.2.1:25520", 1);
+    store(List.of(), predecessor);
+    Cluster cluster =
+        node(
+            MeshRoles.SYSTEM,
+            "akka.cluster.downing-provider-class = \"akka.cluster.sbr.SplitBrainResolverProvider\"");
+
+    Mesh.get(kits.get(0).system());
+    cluster.join(cluster.selfAddress());
+
+    Leases leases = Leases.get(kits.get(0).system());
+    Waiting.until("the report of the exit", () -> leases.isReleased(predecessor));
+  }
+
+  private void store(List<String> members, ClusterNode predecessor) throws IOException {
+    LastMembers.in(directory.resolve("store"))
+        .write(new FormerCluster(members, List.of(predecessor)));
+  }
+
+  private Cluster node(String role, String settings) {
+    var store = ConfigValueFactory.fromAnyRef(directory.resolve("store").toString());
+    kits.add(
+        ActorTestKit.create(
+            NodeConfig.SYSTEM_NAME,
+            NodeConfig.withRoles(role)
+                .withAddress("127.0.0.1", ReservedPorts.next())
+                .over(
+                    ConfigFactory.parseString(settings)
+                        .withValue("mesh.store.directory", store)
+                        .withFallback(ConfigFactory.defaultApplication()))));
+    return Cluster.get(kits.get(kits.size() - 1).system());
   }
 }

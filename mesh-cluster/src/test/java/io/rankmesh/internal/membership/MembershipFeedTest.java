@@ -22,6 +22,7 @@ import io.rankmesh.internal.controlplane.MembershipEvent.HostUp;
 import io.rankmesh.internal.controlplane.MembershipEvent.Members;
 import io.rankmesh.internal.controlplane.MembershipEvent.NodeRemoved;
 import io.rankmesh.internal.controlplane.MembershipEvent.NodeUnreachable;
+import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.downing.LeaseSettings;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.host.HostLease;
@@ -67,12 +68,12 @@ class MembershipFeedTest {
     ActorSystem<Void> control = node(MeshRoles.SYSTEM, settings);
     ActorSystem<Void> host = node(MeshRoles.HOST, settings);
     TestProbe<MembershipEvent> events = subscribe(Set.of());
-    ClusterNode node = ClusterMembership.node(Cluster.get(host).selfMember());
+    ClusterNode node = ClusterState.node(Cluster.get(host).selfMember());
     Waiting.until("the lease", () -> !Leases.get(host).remaining().isZero());
 
     Cluster.get(control).down(Cluster.get(host).selfAddress());
     ActorSystem<Void> next = node(MeshRoles.HOST, settings);
-    ClusterNode later = ClusterMembership.node(Cluster.get(next).selfMember());
+    ClusterNode later = ClusterState.node(Cluster.get(next).selfMember());
 
     assertThat(until(events, event -> event instanceof HostUp up && up.node().equals(later)))
         .contains(new NodeUnreachable(node))
@@ -94,7 +95,7 @@ class MembershipFeedTest {
     TestProbe<MembershipEvent> events = subscribe(Set.of());
     events.expectMessageClass(Members.class);
 
-    ClusterNode host = ClusterMembership.node(Cluster.get(node(MeshRoles.HOST, "")).selfMember());
+    ClusterNode host = ClusterState.node(Cluster.get(node(MeshRoles.HOST, "")).selfMember());
 
     assertThat(until(events, HostUp.class::isInstance))
         .startsWith(new MembershipEvent.HostJoining(host));
@@ -118,7 +119,7 @@ class MembershipFeedTest {
 
   @Test
   @DisplayName(
-      "SY-3: a new control plane waits for the lease of a removed host, and for the grace period of a host of a former cluster")
+      "SY-3: a new control plane waits for the lease of a removed host, and for the tolerated outage of a host of a former cluster")
   void storedHosts() throws IOException {
     String settings =
         """
@@ -133,7 +134,7 @@ class MembershipFeedTest {
     Waiting.until("the removal", () -> cluster.state().members().size() == 1);
     try (ServerSocket paused = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       ClusterNode former = new ClusterNode("akka://mesh@127.0.0.1:" + paused.getLocalPort(), 1);
-      ClusterNode removed = ClusterMembership.node(host);
+      ClusterNode removed = ClusterState.node(host);
       long startNs = System.nanoTime();
 
       // The timer of the first host starts first.
@@ -175,8 +176,8 @@ class MembershipFeedTest {
   }
 
   @Test
-  @DisplayName("SY-3: a node that has had no control plane for the grace period downs itself")
-  void aNodeGivesUpAfterTheGracePeriod() {
+  @DisplayName("SY-3: a node that has had no control plane for the tolerated outage downs itself")
+  void aNodeGivesUpAfterTheToleratedOutage() {
     String withoutMajority =
         """
         mesh.control-plane-nodes = 3
@@ -233,9 +234,9 @@ class MembershipFeedTest {
 
     assertThat(until(events, NodeRemoved.class::isInstance))
         .containsExactly(
-            new NodeUnreachable(ClusterMembership.node(downed)),
-            new NodeUnreachable(ClusterMembership.node(removed)),
-            new NodeRemoved(ClusterMembership.node(removed)));
+            new NodeUnreachable(ClusterState.node(downed)),
+            new NodeUnreachable(ClusterState.node(removed)),
+            new NodeRemoved(ClusterState.node(removed)));
   }
 
   @Test
@@ -273,7 +274,7 @@ class MembershipFeedTest {
         .tell(new ClusterEvent.MemberRemoved(removed, MemberStatus.down()));
 
     assertThat(until(events, NodeRemoved.class::isInstance))
-        .contains(new MembershipEvent.LocalProcsLost(ClusterMembership.node(removed)));
+        .contains(new MembershipEvent.LocalProcsLost(ClusterState.node(removed)));
   }
 
   /** Returns another incarnation at the address of a running host, so that its port is open. */

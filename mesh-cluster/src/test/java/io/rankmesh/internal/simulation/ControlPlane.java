@@ -47,9 +47,10 @@ final class ControlPlane {
 
   private List<Node> hosts() {
     return node
-        .members(it -> !it.isVoter && node.status(it) == Status.UP && node.hears(it))
+        .members(it -> node.status(it) == Status.UP || node.status(it) == Status.WEAKLY_UP)
         .stream()
         .map(Node.class::cast)
+        .filter(it -> it.takesRanks() && node.hears(it))
         .toList();
   }
 
@@ -59,7 +60,7 @@ final class ControlPlane {
     } else if (state.isPresent()) {
       hosts().forEach(this::command);
       RANKS.forEach(this::place);
-      if (!isWriting && mesh.oneIn(4)) {
+      if (!isWriting && mesh.second % 4 == 0) {
         String change = "change-" + mesh.nextNumber();
         save(change, List.of(), () -> mesh.onAcknowledged(state.get().executionId(), change));
       }
@@ -121,12 +122,14 @@ final class ControlPlane {
   private boolean hasStopped(ClusterNode host) {
     List<Member> atAddress = node.members(it -> it.id.address().equals(host.address()));
     if (atAddress.stream().anyMatch(it -> it.id.equals(host))) {
-      return !node.has(atAddress.get(0)) && node.exited.contains(host);
+      return !node.has(atAddress.get(0)) && node.released.contains(host);
     }
     boolean isRemoved = node.view.keySet().stream().anyMatch(it -> it.id.equals(host));
-    leaseEndsNs.putIfAbsent(host, mesh.nowNs() + node.leases.afterLoss(isRemoved).toNanos());
+
+    leaseEndsNs.putIfAbsent(
+        host, mesh.nowNs() + node.leases.afterLoss(isRemoved).plus(mesh.removalMargin()).toNanos());
     return !atAddress.isEmpty()
-        || node.exited.contains(host)
+        || node.released.contains(host)
         || mesh.nowNs() >= leaseEndsNs.get(host);
   }
 

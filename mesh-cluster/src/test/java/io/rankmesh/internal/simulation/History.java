@@ -9,52 +9,55 @@ import io.rankmesh.internal.simulation.Machine.Disk;
 import io.rankmesh.internal.store.core.Replica;
 import io.rankmesh.internal.store.core.Restoration;
 import io.rankmesh.protocol.Epoch;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** A random sequence of faults and of an operator's actions, which may overlap. */
 final class History {
-  /** A wait for lost hosts, then one for a removed control plane, and a minute for restarts. */
-  static final long RECOVERY_SECONDS = 2 * Node.GRACE.plus(Node.LEASE).toSeconds() + 60;
+  /**
+   * The time after the last fault within which a mesh has recovered, while its control plane keeps
+   * running and no silent hosts can extend a lease (docs/explanation/fault-tolerance.md).
+   */
+  static final Duration SHORT_RECOVERY = Node.SILENCE.multipliedBy(3);
 
+  /** The time after any faults within which a mesh has recovered, if it has most of its stores. */
+  static final Duration RECOVERY = Node.OUTAGE.multipliedBy(2).plus(Node.SILENCE.multipliedBy(8));
+
+  private static final int BURSTS = 3;
   private static final int FAULTS = 5;
-  private static final List<Integer> SIZES = List.of(1, 1, 3, 3, 3, 3, 3, 5);
+  private static final List<Integer> SIZES = List.of(1, 1, 1, 3, 3, 3, 3, 5);
 
-  /** Shorter and longer than a lease, and than the grace period. */
-  private static final List<Integer> SECONDS = List.of(2, 6, 14, 25, 60);
+  /** Shorter and longer than a lease, and than the tolerated outage. */
+  private static final List<Integer> SECONDS = List.of(2, 6, 14, 25, 100);
 
   final SimulatedMesh mesh;
   private final List<Machine> hosts = new ArrayList<>();
+  private final List<Machine> vanished = new ArrayList<>();
   private final List<Disk> oldStores = new ArrayList<>();
   private List<Machine> nodes = new ArrayList<>();
   private List<Bucket> backup = List.of();
 
-  History(long seed) {
-    mesh = new SimulatedMesh(seed);
+  History(long seed, boolean isEmbedded) {
+    mesh = new SimulatedMesh(seed, isEmbedded);
   }
 
   void run() {
     addNodes(mesh.any(SIZES));
-    for (int count = 1 + mesh.random.nextInt(3); count > 0; count--) {
+    for (int count = 1 + mesh.random.nextInt(4); count > 0; count--) {
       addHost();
     }
-    await("all ranks run", this::runsAllRanks);
+    await("all ranks run", mesh.second, RECOVERY, this::runsAllRanks);
     backup = mesh.any(intact()).disk.buckets();
-    List<Runnable> faults =
-        List.of(
-            () -> crash(mesh.any(nodes)),
-            () -> crash(mesh.any(hosts)),
-            this::partition,
-            this::partition,
-            this::cutPower,
-            this::takeOverEverywhere,
-            this::replaceStore,
-            this::returnReplacedStore,
-            this::misconfigure,
-            this::restore);
-    for (Runnable fault : mesh.shuffled(faults).subList(0, FAULTS)) {
+    for (int burst = 0; burst < BURSTS; burst++) {
+      autoscale();
+    }
+    for (Runnable fault : mesh.shuffled(faults()).subList(0, FAULTS)) {
       fault.run();
       mesh.run(mesh.any(SECONDS));
       if (mesh.oneIn(2)) {
@@ -64,9 +67,131 @@ final class History {
     recover();
   }
 
+  private List<Runnable> faults() {
+    List<Runnable> ofAnyMesh =
+        List.of(
+            () -> crash(mesh.any(nodes)),
+            () -> anyHost().ifPresent(this::crash),
+            () -> anyHost().ifPresent(this::vanish),
+            () -> anyHost().ifPresent(this::retire),
+            this::addShortLivedHost,
+            this::reboot,
+            this::partition,
+            this::partition,
+            this::cutPower,
+            this::takeOverEverywhere);
+    List<Runnable> ofCommands =
+        List.of(this::replaceStore, this::returnReplacedStore, this::misconfigure, this::restore);
+    return Stream.concat(ofAnyMesh.stream(), ofCommands.stream().filter(any -> !mesh.isEmbedded))
+        .toList();
+  }
+
+  /**
+   * Adds, stops and loses hosts of a healthy mesh within seconds. Only hosts that can extend a
+   * lease may then hold up the ranks, and nothing may hold up a new host. In an application, Akka's
+   * resolver may down all nodes after several events, or if half are lost.
+   */
+  private void autoscale() {
+    await("all nodes are up", mesh.second, RECOVERY, this::isSettled);
+    List<Node> before = mesh.running();
+    List<Runnable> actions =
+        List.of(
+            () -> anyHost().ifPresent(this::vanish),
+            () -> anyHost().ifPresent(this::retire),
+            this::addShortLivedHost,
+            this::addHost);
+    Set<Node> busy = new HashSet<>();
+    int events = 1 + mesh.random.nextInt(3);
+    for (int count = 0; count < events; count++) {
+      mesh.any(actions).run();
+      watch(mesh.random.nextInt(6), busy);
+    }
+    while (mesh.machines.stream().anyMatch(it -> it.vanishesAtSecond != Long.MAX_VALUE)) {
+      watch(1, busy);
+    }
+    long lost = vanished.size();
+    boolean hadRanks = busy.stream().anyMatch(it -> vanished.contains(it.machine));
+    long remaining = before.stream().filter(it -> it.isRunning && it.takesRanks()).count();
+    vanished.clear();
+    boolean mayWait =
+        mesh.isEmbedded
+            ? lost > 0 && (events > 1 || lost >= remaining)
+            : hadRanks && lost > remaining;
+    mesh.log(mayWait ? "most hosts lost" : "few hosts lost", lost + " against " + remaining);
+    Duration soon = SHORT_RECOVERY.plus(mesh.removalMargin());
+    awaitRecovery(mayWait && mesh.isEmbedded ? RECOVERY : soon, mayWait ? RECOVERY : soon);
+  }
+
+  /** Lets time pass, and collects the nodes that have ranks. */
+  private void watch(int seconds, Set<Node> busy) {
+    for (int left = seconds; left >= 0; left--) {
+      mesh.running().stream().filter(it -> !it.ranks.isEmpty()).forEach(busy::add);
+      mesh.run(Math.min(left, 1));
+    }
+  }
+
+  private boolean isSettled() {
+    List<Node> all = mesh.running();
+    return runsAllRanks()
+        && all.size() == mesh.machines.size()
+        && all.stream()
+            .allMatch(
+                it ->
+                    it.members.size() == all.size()
+                        && all.stream().allMatch(other -> it.status(other) == Member.Status.UP));
+  }
+
+  private Optional<Machine> anyHost() {
+    return mesh.shuffled(hosts).stream().findFirst();
+  }
+
+  private void vanish(Machine host) {
+    vanish(host, 0);
+  }
+
+  private void vanish(Machine host, int seconds) {
+    hosts.remove(host);
+    vanished.add(host);
+    host.vanishesAtSecond = mesh.second + seconds;
+  }
+
+  /** Stops a host in order, and for good. */
+  private void retire(Machine host) {
+    hosts.remove(host);
+    host.process.ifPresent(Node::shutDown);
+    host.vanishesAtSecond = mesh.second + (host.process.isPresent() ? Node.LEAVE_SECONDS + 1 : 0);
+    host.isRetired = true;
+  }
+
+  /** The host vanishes before it joins, while it is joining or weakly up, or when it is up. */
+  private void addShortLivedHost() {
+    vanish(addHost(), 1 + mesh.random.nextInt(8));
+  }
+
+  /** Stops control plane nodes in order. While they are away, hosts may vanish or try to join. */
+  private void reboot() {
+    for (Machine node : mesh.oneIn(2) ? nodes : List.of(mesh.any(nodes))) {
+      node.process.ifPresent(Node::shutDown);
+      while (node.process.isPresent()) {
+        mesh.run(1);
+      }
+      node.startsAtSecond = mesh.second + mesh.any(SECONDS) + 20;
+    }
+    mesh.run(6);
+    anyHost().filter(any -> !mesh.oneIn(3)).ifPresent(this::vanish);
+    if (mesh.oneIn(2)) {
+      addHost();
+    }
+  }
+
   /** Ends the faults. Nodes stay off for good as long as a majority of intact stores remains. */
   private void recover() {
+    mesh.run(10); // the last short-lived host vanishes
     heal();
+    // Paxos makes progress only with a single leader.
+    mesh.running().stream()
+        .filter(it -> it.controlPlane.isPresent() && !it.isOldest())
+        .forEach(it -> it.exit("rival stopped"));
     mesh.machines.forEach(it -> it.startsAtSecond = 0);
     for (Machine node : mesh.shuffled(nodes)) {
       if (mayLose(node) && mesh.oneIn(2)) {
@@ -82,19 +207,34 @@ final class History {
           .filter(it -> it.seeds != nodes)
           .forEach(it -> stop(it, "retired", Integer.MAX_VALUE));
     }
-    // One write may have begun before now.
-    int before = acknowledged();
-    long start = mesh.second;
-    await("a write is acknowledged", () -> acknowledged() > before + 1);
-    mesh.log("recovered", mesh.second - start);
-    await("all ranks run again", this::runsAllRanks);
+    awaitRecovery(RECOVERY, RECOVERY);
   }
 
-  private void await(String what, BooleanSupplier condition) {
-    for (long left = RECOVERY_SECONDS; left > 0 && !condition.getAsBoolean(); left--) {
+  /** Starts a host. Checks that the mesh serves and admits it, and that all ranks run, in time. */
+  private void awaitRecovery(Duration toServe, Duration toRunRanks) {
+    long start = mesh.second;
+    int before = acknowledged(); // one write may have begun before now
+    Machine host = addHost();
+    await("a write is acknowledged", start, toServe, () -> acknowledged() > before + 1);
+    await(
+        "a new host is admitted",
+        start,
+        toServe,
+        () -> host.process.filter(this::isUsable).isPresent());
+    await("all ranks run again", start, toRunRanks, this::runsAllRanks);
+    mesh.log("recovered", mesh.second - start);
+  }
+
+  private boolean isUsable(Node host) {
+    return host.servedMesh.equals(Optional.of(mesh.current))
+        && host.downing.holdsLease(mesh.nowNs());
+  }
+
+  private void await(String what, long start, Duration limit, BooleanSupplier condition) {
+    while (mesh.second < start + limit.toSeconds() && !condition.getAsBoolean()) {
       mesh.run(1);
     }
-    assertThat(condition.getAsBoolean()).as("%s within %d s", what, RECOVERY_SECONDS).isTrue();
+    assertThat(condition.getAsBoolean()).as("%s within %d s", what, limit.toSeconds()).isTrue();
   }
 
   private int acknowledged() {
@@ -110,7 +250,7 @@ final class History {
   }
 
   private void crash(Machine machine) {
-    stop(machine, machine.isHost ? "host crash" : "node crash", mesh.any(SECONDS));
+    stop(machine, machine.isControlPlane ? "node crash" : "host crash", mesh.any(SECONDS));
     moveSometimes(machine);
   }
 
@@ -141,7 +281,7 @@ final class History {
   private void takeOverEverywhere() {
     mesh.log("rival takeovers", "all nodes that are up");
     mesh.running().stream()
-        .filter(it -> it.isVoter && it.status(it) == Member.Status.UP)
+        .filter(it -> it.isControlPlane && it.status(it) == Member.Status.UP)
         .forEach(Node::takeOver);
   }
 
@@ -219,7 +359,7 @@ final class History {
             + " at "
             + nodes.stream().map(it -> it.address).toList());
     List<WorldRecord> records = source.stream().flatMap(it -> it.worlds().stream()).toList();
-    hosts.stream()
+    mesh.machines.stream()
         .filter(it -> runsUnrecordedRank(it, records))
         .forEach(it -> stop(it, "old host stopped", 2));
     records.forEach(record -> mesh.onAcknowledged(mesh.current, record.world().name()));
@@ -263,7 +403,7 @@ final class History {
   private void moveSometimes(Machine machine) {
     if (mesh.oneIn(3)) {
       String old = machine.address;
-      machine.address = address(machine.isHost ? "host" : "node");
+      machine.address = address(machine.isControlPlane ? "node" : "host");
       mesh.log("new address", old + " is now " + machine.address);
     }
   }
@@ -271,15 +411,17 @@ final class History {
   /** Adds empty nodes, and configures all nodes for their new number. */
   private void addNodes(int count) {
     for (int added = 0; added < count; added++) {
-      nodes.add(new Machine(false, address("node"), nodes, 0));
+      nodes.add(new Machine(true, mesh.isEmbedded, address("node"), nodes, 0));
       mesh.machines.add(nodes.get(nodes.size() - 1));
     }
     nodes.forEach(it -> it.size = nodes.size());
   }
 
-  private void addHost() {
-    hosts.add(new Machine(true, address("host"), nodes, 1));
-    mesh.machines.add(hosts.get(hosts.size() - 1));
+  private Machine addHost() {
+    Machine host = new Machine(false, true, address("host"), nodes, 1);
+    hosts.add(host);
+    mesh.machines.add(host);
+    return host;
   }
 
   /** The first letter varies, because the order of addresses decides who leads and who creates. */

@@ -10,6 +10,7 @@ import java.util.Optional;
 
 /** Where a host or a control plane node runs. A supervisor starts it again when it has exited. */
 final class Machine {
+  final boolean isControlPlane;
   final boolean isHost;
   String address;
 
@@ -22,7 +23,14 @@ final class Machine {
   Disk disk = new Disk();
   Optional<Node> process = Optional.empty();
   long startsAtSecond;
+
+  /** When the machine disappears for good, without a word. */
+  long vanishesAtSecond = Long.MAX_VALUE;
+
   boolean isCutOff;
+
+  /** Whether the supervisor no longer starts the process. */
+  boolean isRetired;
 
   /** Whether the port is silent, instead of refusing connections, while no process runs. */
   boolean isOff;
@@ -51,7 +59,8 @@ final class Machine {
     }
   }
 
-  Machine(boolean isHost, String address, List<Machine> seeds, int size) {
+  Machine(boolean isControlPlane, boolean isHost, String address, List<Machine> seeds, int size) {
+    this.isControlPlane = isControlPlane;
     this.isHost = isHost;
     this.address = address;
     this.seeds = seeds;

@@ -12,15 +12,18 @@ import java.util.function.Predicate;
 /** A model of Akka Cluster in one process. Views spread only by gossip, so they can diverge. */
 abstract class Member {
   private static final int HEARTBEAT_PAUSE_SECONDS = 3;
+  private static final int WEAKLY_UP_SECONDS = 3;
 
   final SimulatedMesh mesh;
   final Machine machine;
   final ClusterNode id;
   final String name;
-  final boolean isVoter;
+  final boolean isControlPlane;
+  final boolean isHost;
   final int majority;
   final Map<Member, Status> view = new LinkedHashMap<>();
   private final Map<Member, Integer> missed = new HashMap<>();
+  private int secondsUnconverged;
   boolean isRunning = true;
 
   /** The members that are not removed, by address. */
@@ -33,7 +36,10 @@ abstract class Member {
   enum Status {
     UNKNOWN,
     JOINING,
+    WEAKLY_UP,
     UP,
+    LEAVING,
+    EXITING,
     DOWN,
     REMOVED
   }
@@ -43,8 +49,9 @@ abstract class Member {
     this.machine = machine;
     this.id = new ClusterNode(machine.address, mesh.nextNumber());
     this.name = id.address() + "#" + id.uid();
-    this.isVoter = !machine.isHost;
-    this.majority = isVoter ? machine.size / 2 + 1 : 1;
+    this.isControlPlane = machine.isControlPlane;
+    this.isHost = machine.isHost;
+    this.majority = isControlPlane ? machine.size / 2 + 1 : 1;
   }
 
   abstract void onMembersChanged();
@@ -55,9 +62,14 @@ abstract class Member {
     return view.getOrDefault(member, Status.UNKNOWN);
   }
 
-  /** Returns whether a node is joining or up. */
+  /** Returns whether a node is a member, and not down. */
   boolean has(Member member) {
-    return status(member) == Status.JOINING || status(member) == Status.UP;
+    return status(member) != Status.UNKNOWN && status(member).compareTo(Status.DOWN) < 0;
+  }
+
+  /** Returns whether a member has been up. */
+  boolean isAdmitted(Member member) {
+    return status(member).compareTo(Status.UP) >= 0 && member.upNumber > 0;
   }
 
   List<Member> members(Predicate<Member> filter) {
@@ -106,34 +118,68 @@ abstract class Member {
       missed.merge(other, 1, (count, one) -> hears(other) ? 0 : count + one);
       if (other != this && hears(other)) {
         view.forEach(other::advance);
-      } else if (other != this && reaches(other) && other.isVoter && has(other)) {
+      } else if (other != this
+          && reaches(other)
+          && (other.isControlPlane || mesh.isEmbedded)
+          && has(other)) {
         exit("quarantined");
         return;
       }
     }
     if (!has(this)) {
       exit("downed");
-    } else if (members.stream().anyMatch(it -> status(it) != Status.UP) && leadsConvergedView()) {
-      members(it -> !has(it) && isUnreachable(it)).forEach(it -> advance(it, Status.REMOVED));
-      if (!isVoter || majority == 1 || members(it -> it.isVoter).size() >= majority) {
-        for (Member joining : members(it -> status(it) == Status.JOINING)) {
-          joining.upNumber = mesh.nextNumber();
-          advance(joining, Status.UP);
-        }
-      }
+    } else if (members.stream().anyMatch(it -> status(it) != Status.UP) && isLeader()) {
+      lead();
     }
   }
 
-  private boolean leadsConvergedView() {
-    List<Member> up = members(it -> status(it) == Status.UP);
-    return (up.isEmpty() ? members(this::has) : up).get(0) == this
-        && members(this::has).stream().allMatch(it -> hears(it) && it.view.equals(view));
+  private void lead() {
+    boolean hasEnough =
+        mesh.isEmbedded || !isControlPlane || members(it -> it.isControlPlane).size() >= majority;
+    List<Member> joining = members(it -> hasEnough && has(it) && !isAdmitted(it));
+    secondsUnconverged = hasConverged() ? 0 : secondsUnconverged + 1;
+    if (secondsUnconverged == 0) {
+      members(it -> status(it).compareTo(Status.EXITING) >= 0 && isUnreachable(it))
+          .forEach(it -> advance(it, Status.REMOVED));
+      members(it -> status(it) == Status.LEAVING).forEach(it -> advance(it, Status.EXITING));
+      for (Member member : joining) {
+        if (status(member).compareTo(Status.UP) < 0) {
+          member.upNumber = mesh.nextNumber();
+          advance(member, Status.UP);
+        }
+      }
+    } else if (secondsUnconverged > WEAKLY_UP_SECONDS) {
+      joining.stream()
+          .filter(it -> !isUnreachable(it))
+          .forEach(it -> advance(it, Status.WEAKLY_UP));
+    }
   }
 
-  /** The singleton starts on a voter when all older ones have been removed. */
+  boolean isLeader() {
+    List<Member> reachable = members(it -> has(it) && !isUnreachable(it));
+    return reachable.stream().filter(this::isUpOrLeaving).findFirst().orElse(reachable.get(0))
+        == this;
+  }
+
+  boolean isUpOrLeaving(Member member) {
+    return status(member) == Status.UP || status(member) == Status.LEAVING;
+  }
+
+  /** Once a member is up, the joining ones need not have seen the view, but must be reachable. */
+  private boolean hasConverged() {
+    boolean isNew = members(this::isUpOrLeaving).isEmpty();
+    return members(it -> has(it) && status(it) != Status.EXITING).stream()
+        .allMatch(
+            it ->
+                isNew || isUpOrLeaving(it)
+                    ? hears(it) && it.view.equals(view)
+                    : !isUnreachable(it));
+  }
+
+  /** The singleton starts on a control plane node when all older ones have been removed. */
   boolean isOldest() {
     return status(this) == Status.UP
-        && members(it -> it.isVoter && it.upNumber > 0 && it.upNumber < upNumber).isEmpty();
+        && members(it -> it.isControlPlane && it.upNumber > 0 && it.upNumber < upNumber).isEmpty();
   }
 
   @Override

@@ -23,17 +23,20 @@ import java.util.stream.Stream;
 
 /** One process. Each step stands for the actor that it names, and asks the real decision. */
 final class Node extends Member implements Replica.Context {
-  static final Duration LEASE = Duration.ofSeconds(10);
-  static final Duration GRACE = Duration.ofSeconds(40);
-  private static final Duration STABLE_AFTER = Duration.ofSeconds(7);
+  static final Duration SILENCE = Duration.ofSeconds(10);
+  static final Duration OUTAGE = Duration.ofSeconds(80);
+  static final Duration STABLE_AFTER = Duration.ofSeconds(7);
 
   /** The interval of the seed node process, and of the calls of a waiting node. */
   private static final int ROUND_SECONDS = 5;
 
-  final LeaseSettings leases = new LeaseSettings(LEASE, GRACE, majority);
+  /** How long a node that shuts down tries to leave its cluster. */
+  static final int LEAVE_SECONDS = 5;
+
+  final LeaseSettings leases = new LeaseSettings(SILENCE, OUTAGE, majority);
   final DowningAdapter downing;
   final Optional<Replica> replica;
-  final Set<ClusterNode> exited = new HashSet<>();
+  final Set<ClusterNode> released = new HashSet<>();
   final Set<String> ranks = new TreeSet<>();
   Optional<ControlPlane> controlPlane = Optional.empty();
 
@@ -48,31 +51,49 @@ final class Node extends Member implements Replica.Context {
   private final Set<String> inNoCluster = new HashSet<>();
   private final FormationAdapter formation;
   private List<ClusterNode> admitted = List.of();
-  private boolean isCreator;
+
   private boolean isCaughtUp;
-  private int secondsUnformed;
+  private long exitsAtSecond = Long.MAX_VALUE;
+  private long takesOverAtSecond;
+  private List<Member> lastLost = List.of();
+  private int secondsStable;
+  private int secondsUnreachable;
   private int secondsWaiting;
 
   Node(SimulatedMesh mesh, Machine machine) {
     super(mesh, machine);
     downing = new DowningAdapter(name, STABLE_AFTER, leases, mesh.nowNs());
-    formation = new FormationAdapter(id.address(), !isNew, former, machine.size, LEASE);
+    formation = new FormationAdapter(id.address(), !isNew, former, machine.size, SILENCE);
     contacts.addAll(formerContacts());
     List<StoredData> files = List.copyOf(machine.disk.files.values());
-    var settings = new Replica.Settings(machine.size, true, false);
-    replica = isVoter ? Optional.of(new Replica(id, files, settings, this)) : Optional.empty();
+    var settings = new Replica.Settings(machine.size, true, mesh.isEmbedded);
+    replica =
+        isControlPlane ? Optional.of(new Replica(id, files, settings, this)) : Optional.empty();
   }
 
   void tick() {
-    if (isVoter) {
+    if (isControlPlane) {
       recordMembers();
     }
+    if (status(this) == Status.EXITING || mesh.second >= exitsAtSecond) {
+      spreadView();
+      exit("stopped");
+      return;
+    }
     if (view.isEmpty()) {
-      findCluster();
+      if (mesh.isEmbedded) {
+        bootstrap();
+      } else {
+        findCluster();
+      }
       return;
     }
     List<Runnable> steps =
-        List.of(this::gossip, this::watchNewCluster, this::renewLease, this::down, this::serve);
+        List.of(
+            this::gossip,
+            this::renewLease,
+            mesh.isEmbedded ? this::resolve : this::down,
+            this::serve);
     for (Runnable step : steps) {
       if (isRunning) {
         step.run();
@@ -87,7 +108,7 @@ final class Node extends Member implements Replica.Context {
     Map<String, ProcessProbe.Result> ports = new HashMap<>();
     contacts.forEach(address -> ports.put(address, mesh.probe(this, address)));
     FormationAdapter.Plan plan =
-        isVoter
+        isControlPlane
             ? formation.at(seeds, ports, mesh.nowNs())
             : new FormationAdapter.Plan(seeds, false);
     if ((mesh.second + id.uid()) % ROUND_SECONDS == 0) {
@@ -103,24 +124,41 @@ final class Node extends Member implements Replica.Context {
       }
     }
     if (plan.mayCreate() && inNoCluster.containsAll(plan.nodes())) {
-      isCreator = true;
+
       join(this);
     }
   }
 
-  /** {@code NewClusterWatch}. */
-  private void watchNewCluster() {
-    List<Member> voters = members(it -> it.isVoter);
-    isCreator &= voters.size() < majority;
-    boolean isOrphan =
-        !isVoter
-            && upNumber == 0
-            && voters.stream().allMatch(it -> it.upNumber == 0 && (!has(it) || isUnreachable(it)));
-    secondsUnformed = isCreator || isOrphan ? secondsUnformed + 1 : 0;
-    if (secondsUnformed > LEASE.toSeconds()) {
-      members(it -> isCreator).forEach(it -> advance(it, Status.DOWN));
-      leave("abandoned");
+  /** How an application forms its cluster. It is up to the application that there is only one. */
+  private void bootstrap() {
+    List<Node> reached = mesh.running().stream().filter(this::reaches).toList();
+    List<Node> waiting = reached.stream().filter(it -> it.isControlPlane).toList();
+    Optional<Node> member = mesh.shuffled(reached).stream().filter(it -> it.has(it)).findFirst();
+    if (member.isPresent()) {
+      join(member.get());
+    } else if (isControlPlane
+        && waiting.size() >= majority
+        && mesh.running().stream().noneMatch(it -> it.has(it))) {
+      join(this);
     }
+  }
+
+  /** {@code CoordinatedShutdown}: a host stops its ranks and says so, and the node leaves. */
+  void shutDown() {
+    mesh.log("orderly stop", this);
+    exitsAtSecond = Math.min(exitsAtSecond, mesh.second + LEAVE_SECONDS);
+    ranks.clear();
+    for (Member member : members(it -> isHost && reaches(it))) {
+      ((Node) member).released.add(id);
+      ((Node) member).downing.released(name);
+    }
+    if (has(this)) {
+      advance(this, Status.LEAVING);
+    }
+  }
+
+  boolean takesRanks() {
+    return isHost && exitsAtSecond == Long.MAX_VALUE;
   }
 
   /** {@code MemberRecorder}. */
@@ -135,7 +173,7 @@ final class Node extends Member implements Replica.Context {
   }
 
   private List<String> formerContacts() {
-    return former.contacts(id.address().substring(id.address().indexOf('@') + 1));
+    return former.contacts(id.address());
   }
 
   private void reportExit(ClusterNode node, List<String> others) {
@@ -146,7 +184,8 @@ final class Node extends Member implements Replica.Context {
 
   private void onExited(ClusterNode node) {
     if (members(it -> it.id.equals(node) && has(it) && !isUnreachable(it)).isEmpty()) {
-      exited.add(node);
+      released.add(node);
+      downing.exited(node.address() + "#" + node.uid());
     }
   }
 
@@ -155,71 +194,95 @@ final class Node extends Member implements Replica.Context {
     members(it -> isUnreachable(it) && !it.isRunning).stream()
         .filter(it -> mesh.reached(this, it.id.address()).isPresent())
         .forEach(it -> onExited(it.id));
-    if (!isVoter) {
+    if (isHost) {
+      boolean isExtending = downing.ask(!ranks.isEmpty(), mesh.nowNs());
       boolean needsHosts = downing.needsHosts(mesh.nowNs());
       for (Member member : members(it -> has(it) && reaches(it) && it.has(this) && it.has(it))) {
         Node other = (Node) member;
-        if (other.isVoter ? other.isCaughtUp : other == this || needsHosts) {
-          downing.confirmed(other.name, other.leases, mesh.nowNs());
+        if ((other.isControlPlane || other == this || needsHosts)
+            && !other.downing.hasExited(other.name)) {
+          other.downing.confirm(name, isExtending, mesh.nowNs());
+          if (!other.isControlPlane || other.isCaughtUp || mesh.isEmbedded) {
+            downing.confirmed(other.name, other.leases, mesh.nowNs());
+          }
         }
+      }
+    }
+  }
+
+  /** Akka's split brain resolver, with keep-majority and down-all-when-unstable. */
+  private void resolve() {
+    List<Member> lost = members(it -> has(it) && status(it) != Status.EXITING && isUnreachable(it));
+    secondsStable = lost.equals(lastLost) ? secondsStable + 1 : 0;
+    secondsUnreachable = lost.isEmpty() ? 0 : secondsUnreachable + 1;
+    lastLost = lost;
+    List<Member> counted = members(it -> isUpOrLeaving(it) || lost.contains(it));
+    if (secondsUnreachable > STABLE_AFTER.toSeconds() * 7 / 4) {
+      leave("unstable");
+    } else if (!lost.isEmpty() && secondsStable >= STABLE_AFTER.toSeconds()) {
+      int lead = counted.size() - 2 * lost.size();
+      if (lead < 0 || (lead == 0 && lost.contains(counted.get(0)))) {
+        leave("minority");
+      } else if (isLeader()) {
+        lost.forEach(it -> advance(it, Status.DOWN));
       }
     }
   }
 
   /** {@code DowningActor}. */
   private void down() {
+    if (downing.hasExited(name)) {
+      return;
+    }
     Map<String, Set<String>> lost = new HashMap<>();
-    Set<String> gone = new HashSet<>();
     int least = Integer.MAX_VALUE;
     for (Member member : members) {
       for (Member subject :
           hears(member) ? member.members(member::isUnreachable) : List.<Member>of()) {
         lost.computeIfAbsent(member.name, first -> new TreeSet<>()).add(subject.name);
       }
-      if (exited.contains(member.id)) {
-        gone.add(member.name);
-      }
-      least = member.isVoter && member.upNumber > 0 ? Math.min(least, member.majority) : least;
+      least =
+          member.isControlPlane && member.upNumber > 0 ? Math.min(least, member.majority) : least;
     }
     DowningAdapter.Verdict verdict =
-        downing.decide(lost, gone, least == Integer.MAX_VALUE ? majority : least, mesh.nowNs());
+        downing.decide(lost, least == Integer.MAX_VALUE ? majority : least, mesh.nowNs());
     for (Member member : members(it -> verdict.down().contains(it.name))) {
       mesh.log("down", member + " by " + this);
       advance(member, Status.DOWN);
     }
-    secondsWaiting = verdict.called().isEmpty() ? 0 : secondsWaiting + 1;
+    secondsWaiting = verdict.lacksControlPlane() ? secondsWaiting + 1 : 0;
     if (verdict.mustExit()) {
-      leave("gave up");
-    } else if (secondsWaiting % ROUND_SECONDS == 0
-        && verdict.called().stream()
-            .flatMap(voter -> mesh.reached(this, voter.substring(0, voter.indexOf('#'))).stream())
-            .anyMatch(callee -> callee.dismisses(this, verdict.hadSole()))) {
+      leave(upNumber == 0 ? "not admitted" : "gave up");
+    } else if (secondsWaiting > 0
+        && secondsWaiting % ROUND_SECONDS == 0
+        && Stream.concat(
+                verdict.missing().stream().map(node -> node.substring(0, node.indexOf('#'))),
+                machine.seeds.stream().map(seed -> seed.address))
+            .flatMap(address -> mesh.reached(this, address).stream())
+            .anyMatch(callee -> callee.dismisses(id.address()))) {
       leave("dismissed");
     }
   }
 
-  /** How {@code DowningActor}, {@code SeedJoiner} and {@code MemberRecorder} answer a call. */
-  private boolean dismisses(Node caller, boolean hadSoleNode) {
-    String address = caller.id.address();
-    if (!members(it -> has(it) && it.id.address().equals(address)).isEmpty()) {
-      return false;
-    } else if (!members(it -> has(it) && !it.isVoter).isEmpty()
-        || status(caller) == Status.REMOVED) {
-      return isCaughtUp;
-    } else if (former.members().contains(address)) {
-      contacts.add(address);
-      if (isCaughtUp && machine.size == 1 && hadSoleNode) {
-        machine.disk.former = new FormerCluster(List.of(address), List.of(id));
-        former.predecessors().forEach(it -> machine.disk.former = machine.disk.former.after(it));
-        exit("rejoining");
-        return false;
-      }
+  /**
+   * How {@code DowningActor} and {@code SeedJoiner} answer a node that waits for a control plane.
+   */
+  private boolean dismisses(String caller) {
+    if (former.members().contains(caller)) {
+      contacts.add(caller);
     }
-    return isCaughtUp && !isNew;
+    return isCaughtUp && members(it -> has(it) && it.id.address().equals(caller)).isEmpty();
   }
 
+  /** With Akka's resolver, a takeover waits for the removal margin of a downed predecessor. */
   private void serve() {
-    if (isVoter && controlPlane.isEmpty() && isOldest()) {
+    if (!members(it -> it.isControlPlane && !has(it)).isEmpty()) {
+      takesOverAtSecond = mesh.second + mesh.removalMargin().toSeconds();
+    }
+    if (isControlPlane
+        && controlPlane.isEmpty()
+        && isOldest()
+        && mesh.second >= takesOverAtSecond) {
       takeOver();
     }
     replica.ifPresent(Replica::onTick);
@@ -233,8 +296,12 @@ final class Node extends Member implements Replica.Context {
 
   private void leave(String why) {
     advance(this, Status.DOWN);
-    members(it -> it != this && hears(it)).forEach(other -> view.forEach(other::advance));
+    spreadView();
     exit(why);
+  }
+
+  private void spreadView() {
+    members(it -> it != this && hears(it)).forEach(other -> view.forEach(other::advance));
   }
 
   @Override
@@ -251,12 +318,13 @@ final class Node extends Member implements Replica.Context {
   void onMembersChanged() {
     List<DowningAdapter.Member> all = new ArrayList<>();
     for (Member it : members) {
-      boolean hasBeenUp = status(it) != Status.JOINING && it.upNumber > 0;
-      all.add(new DowningAdapter.Member(it.name, it.isVoter, hasBeenUp, !has(it)));
+      String admittedAs = has(it) ? status(it).name() : "LEAVING";
+      String status = isAdmitted(it) ? admittedAs : "JOINING";
+      all.add(new DowningAdapter.Member(it.name, it.isControlPlane, it.isHost, status, !has(it)));
     }
-    downing.see(all);
+    downing.see(all, mesh.nowNs());
     admitted =
-        members(it -> it.isVoter && status(it) != Status.JOINING).stream()
+        members(it -> it.isControlPlane && status(it).compareTo(Status.UP) >= 0).stream()
             .map(it -> it.id)
             .toList();
   }

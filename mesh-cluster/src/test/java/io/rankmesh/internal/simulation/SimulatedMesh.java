@@ -7,6 +7,7 @@ import io.rankmesh.internal.protocol.ReplicaMessage;
 import io.rankmesh.internal.store.core.Replica;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -21,6 +22,10 @@ import java.util.concurrent.TimeUnit;
 /** The machines, their network and their clock, which advances by a second at a time. */
 final class SimulatedMesh {
   final Random random;
+
+  /** Whether the nodes are those of an application, with the split brain resolver of Akka. */
+  final boolean isEmbedded;
+
   final List<Machine> machines = new ArrayList<>();
   final List<String> events = new ArrayList<>();
 
@@ -37,14 +42,20 @@ final class SimulatedMesh {
 
   private record Packet(Node from, String to, ReplicaMessage message) {}
 
-  SimulatedMesh(long seed) {
+  SimulatedMesh(long seed, boolean isEmbedded) {
+    this.isEmbedded = isEmbedded;
     random = new Random(new Random(seed).nextLong());
   }
 
   void run(long seconds) {
     for (long end = second + seconds; second < end; second++) {
       for (Machine machine : shuffled(machines)) {
-        if (machine.process.isEmpty() && second >= machine.startsAtSecond) {
+        if (second >= machine.vanishesAtSecond) {
+          machine.process.ifPresent(it -> it.exit("vanished"));
+          machines.remove(machine);
+        } else if (machine.process.isEmpty()
+            && !machine.isRetired
+            && second >= machine.startsAtSecond) {
           start(machine);
         }
         machine.process.ifPresent(Node::tick);
@@ -127,6 +138,10 @@ final class SimulatedMesh {
 
   void log(String kind, Object detail) {
     events.add(kind + ": " + detail + " (" + second + " s)");
+  }
+
+  Duration removalMargin() {
+    return isEmbedded ? Node.STABLE_AFTER : Duration.ZERO;
   }
 
   long nowNs() {

@@ -21,7 +21,7 @@ public sealed interface MembershipEvent extends DeadLetterSuppression {
   record HostJoining(ClusterNode node) implements MembershipEvent {}
 
   /**
-   * A node with the host role is up.
+   * A node with the host role is up or weakly up. The event is repeated when that changes.
    *
    * @param agent the path of its HostAgent, which may not have started yet
    * @param version the version of the node's program, {@code 0.2.0}
