@@ -21,6 +21,12 @@ final class Disturbance {
   /** The time between the start of large messages and the fault that interrupts them. */
   private static final Duration SURGE = Duration.ofMillis(700);
 
+  /**
+   * How much longer than a disturbance the network must be healthy before the next one counts by
+   * itself (docs/reference/guarantees.md). The blackout is repeated at exactly that time.
+   */
+  private static final Duration HEALED = Duration.ofSeconds(5);
+
   private final Lab lab;
   private final Path directory;
   private final Operator operator;
@@ -76,16 +82,24 @@ final class Disturbance {
     String text = fault.toString();
     boolean isOfStore = fault instanceof Fault.FullDisk || fault instanceof Fault.LargeRecords;
     log.add(new Fact.Reached(isOfStore ? Milestone.STORE_FAULT : Milestone.TOLERATED, text));
-    Duration end = timeline.elapsed().plus(solo.length());
-    play(new Event(Duration.ZERO, solo, true));
-    passUntil(end);
-    play(new Event(solo.length(), solo, false));
+    playAlone(solo);
+    if (fault instanceof Fault.Blackout) {
+      operator.pass(solo.length().plus(HEALED));
+      playAlone(solo);
+    }
     boolean rests = operator.awaitRest(settle);
     log.add(new Fact.Reached(Milestone.RECOVERED, text));
     if (!rests) {
       log.add(new Fact.Reached(Milestone.UNSETTLED, "after " + text + ": " + operator.state()));
     }
     return rests;
+  }
+
+  private void playAlone(Step solo) throws InterruptedException {
+    Duration end = timeline.elapsed().plus(solo.length());
+    play(new Event(Duration.ZERO, solo, true));
+    passUntil(end);
+    play(new Event(solo.length(), solo, false));
   }
 
   private void passUntil(Duration time) throws InterruptedException {

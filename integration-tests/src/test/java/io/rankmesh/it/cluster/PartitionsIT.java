@@ -208,6 +208,23 @@ class PartitionsIT {
     assertThat(writers(writes)).hasSize(1);
   }
 
+  @Test
+  @DisplayName("SY-3: a host that stops in order while another is silent does not count as lost")
+  void aStoppedHostCountsAsExited() throws IOException {
+    lab.up(List.of("s1", "h1", "h2", "h3"));
+    awaitUp(system("s1"), host("h1", "s1"));
+    Path writes = startWriter("leased", "respawn");
+    Program h2 = host("h2", "s1");
+    awaitUp(h2, host("h3", "s1"));
+
+    lab.run("isolate", "h1");
+    h2.send(Signal.TERM);
+
+    Waiting.until("a second writer", () -> writers(writes).size() > 1);
+    awaitWrites(writes, SOME_WRITES);
+    assertThat(writers(writes)).hasSize(2).isSorted();
+  }
+
   private static void crash(Program... nodes) {
     Stream.of(nodes).forEach(node -> node.send(Signal.KILL));
     Stream.of(nodes).forEach(Program::awaitExit);

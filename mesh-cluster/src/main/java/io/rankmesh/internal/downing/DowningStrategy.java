@@ -146,7 +146,7 @@ final class DowningStrategy {
       converged = members;
     }
     lastUnreachable = seen.unreachable();
-    older = older.or(() -> Optional.of(without(members.admitted(), Set.of(self))));
+    older = older.or(() -> Optional.of(members.admitted()));
     if (members.controlPlane().size() >= seen.majority()) {
       lastControlPlane = members.controlPlane();
     }

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.downing;
 
+import akka.actor.typed.ActorSystem;
 import io.rankmesh.internal.downing.DowningStrategy.Wait;
 import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
 import java.time.Duration;
@@ -92,6 +93,11 @@ public final class DowningAdapter {
     idleWith = isComplete && wait == Wait.NOTHING ? majority : 0;
     boolean lacksControlPlane = wait == Wait.CONTROL_PLANE || wait == Wait.ADMISSION;
     return new Verdict(verdict.down(), lacksControlPlane, verdict.missing(), verdict.mustExit());
+  }
+
+  /** Returns whether a running node believes that any host may extend its lease. */
+  public static boolean knowsExtendingHost(ActorSystem<?> node) {
+    return !Leases.get(node).state().extending().isEmpty();
   }
 
   public boolean ask(boolean hasRanks, long nowNs) {

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.event.Level;
 
 class MembershipFeedTest {
@@ -175,14 +176,16 @@ class MembershipFeedTest {
         .hasMessageContaining("is reachable");
   }
 
-  @Test
-  @DisplayName("SY-3: a node that has had no control plane for the tolerated outage downs itself")
-  void aNodeGivesUpAfterTheToleratedOutage() {
-    String withoutMajority =
-        """
-        mesh.control-plane-nodes = 3
-        mesh.tolerated-outage = 1ms
-        """;
+  @ParameterizedTest
+  @DisplayName(
+      "SY-3, SY-8: a node that waits for its control plane, or for its first one, gives up")
+  @ValueSource(
+      strings = {
+        "mesh.tolerated-outage = 1ms",
+        "akka.cluster { failure-detector.acceptable-heartbeat-pause = 100ms, split-brain-resolver.stable-after = 100ms }"
+      })
+  void aNodeGivesUp(String deadline) {
+    String withoutMajority = "mesh.control-plane-nodes = 3, " + deadline;
     Cluster cluster = Cluster.get(join(MeshRoles.SYSTEM, withoutMajority));
 
     Waiting.until(
