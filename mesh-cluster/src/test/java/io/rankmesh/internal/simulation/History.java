@@ -30,7 +30,8 @@ final class History {
   static final Duration RECOVERY = Node.OUTAGE.multipliedBy(2).plus(Node.SILENCE.multipliedBy(8));
 
   private static final int BURSTS = 3;
-  private static final int FAULTS = 5;
+  private static final int MOST_FAULTS = 6;
+  private static final int MOST_HOSTS = 4;
   private static final List<Integer> SIZES = List.of(1, 1, 1, 3, 3, 3, 3, 5);
 
   /** Shorter and longer than a lease, and than the tolerated outage. */
@@ -49,15 +50,17 @@ final class History {
 
   void run() {
     addNodes(mesh.any(SIZES));
-    for (int count = 1 + mesh.random.nextInt(4); count > 0; count--) {
+    for (int count = 1 + mesh.random.nextInt(MOST_HOSTS); count > 0; count--) {
       addHost();
     }
     await("all ranks run", mesh.second, RECOVERY, this::runsAllRanks);
     backup = mesh.any(intact()).disk.buckets();
     for (int burst = 0; burst < BURSTS; burst++) {
       autoscale();
+      scaleDown();
     }
-    for (Runnable fault : mesh.shuffled(faults()).subList(0, FAULTS)) {
+    for (Runnable fault :
+        mesh.shuffled(faults()).subList(0, 1 + mesh.random.nextInt(MOST_FAULTS))) {
       fault.run();
       mesh.run(mesh.any(SECONDS));
       if (mesh.oneIn(2)) {
@@ -76,6 +79,7 @@ final class History {
             () -> anyHost().ifPresent(this::retire),
             this::addShortLivedHost,
             this::reboot,
+            this::reboot,
             this::partition,
             this::partition,
             this::cutPower,
@@ -92,7 +96,7 @@ final class History {
    * resolver may down all nodes after several events, or if half are lost.
    */
   private void autoscale() {
-    await("all nodes are up", mesh.second, RECOVERY, this::isSettled);
+    awaitRest();
     List<Node> before = mesh.running();
     List<Runnable> actions =
         List.of(
@@ -128,6 +132,18 @@ final class History {
       mesh.running().stream().filter(it -> !it.ranks.isEmpty()).forEach(busy::add);
       mesh.run(Math.min(left, 1));
     }
+  }
+
+  /** Stops hosts one by one, because a few faults decide more in a small mesh. */
+  private void scaleDown() {
+    int wanted = 1 + mesh.random.nextInt(MOST_HOSTS);
+    for (awaitRest(); hosts.size() > wanted; awaitRest()) {
+      retire(mesh.any(hosts));
+    }
+  }
+
+  private void awaitRest() {
+    await("all nodes are up", mesh.second, RECOVERY, this::isSettled);
   }
 
   private boolean isSettled() {
