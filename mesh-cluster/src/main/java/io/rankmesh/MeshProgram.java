@@ -1,5 +1,8 @@
 package io.rankmesh;
 
+import static akka.actor.CoordinatedShutdown.clusterDowningReason;
+import static akka.actor.CoordinatedShutdown.clusterJoinUnsuccessfulReason;
+
 import akka.Done;
 import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorSystem;
@@ -125,8 +128,9 @@ public final class MeshProgram {
     CompletableFuture<Done> ended = mesh.whenTerminated();
     boolean requested = ended.isDone() && !ended.isCompletedExceptionally();
     boolean mayRetry =
-        termination.isRemoved() || (entry.discovers() && termination.isJoinUnsuccessful());
-    if (!requested && !interrupted.get() && !up.isDone() && mayRetry) {
+        termination.isBecauseOf(clusterDowningReason())
+            || (entry.discovers() && termination.isBecauseOf(clusterJoinUnsuccessfulReason()));
+    if (!requested && !interrupted.get() && !up.isDone() && mayRetry && termination.isComplete()) {
       System.err.println(name + ": restarting, because " + termination.why());
       return OptionalInt.empty();
     }

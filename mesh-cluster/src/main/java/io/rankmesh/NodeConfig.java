@@ -15,6 +15,7 @@ import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.settings.ToleratedSilence;
 import io.rankmesh.internal.settings.UnsupportedSettings;
+import io.rankmesh.internal.store.core.Voters;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -298,7 +299,7 @@ public final class NodeConfig {
         : ConfigFactory.parseMap(
             Map.of(
                 "akka.cluster.role." + MeshRoles.SYSTEM + ".min-nr-of-members",
-                DiscoverySettings.majority(nodes)));
+                Voters.majority(nodes)));
   }
 
   private static Config program(Config known) {

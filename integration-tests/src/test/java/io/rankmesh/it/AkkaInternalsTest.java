@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Akka's internal API may change in any release, so only a few small adapters use it. Review them
- * when you upgrade Akka, and also {@code TlsTermination}, which relies on the names of Artery's
+ * when you upgrade Akka, and also {@code ArteryTermination}, which relies on the names of Artery's
  * actors, and {@code ProbingFailureDetector}, which reads a private field.
  */
 @Tag("slow")

@@ -1,14 +1,15 @@
 package io.rankmesh.internal.discovery;
 
+import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.downing.MeshDowning;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.settings.ToleratedSilence;
-import io.rankmesh.internal.store.core.Voters;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The settings with which a node enters a cluster.
@@ -66,9 +67,12 @@ public record DiscoverySettings(
     return nodes;
   }
 
-  /** Returns the smallest majority of this number of control plane nodes. */
-  public static int majority(int nodes) {
-    return Voters.majority(nodes);
+  /**
+   * Completes with the addresses of the control plane nodes: the discovered ones, or else the
+   * seeds. Fails like {@link AddressSource#addresses}.
+   */
+  public CompletableFuture<List<String>> listed(ActorSystem<?> system) {
+    return source.map(it -> it.addresses(system)).orElse(CompletableFuture.completedFuture(seeds));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.discovery;
 
 import io.rankmesh.internal.downing.ProcessProbe.Result;
+import io.rankmesh.internal.store.core.Voters;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -100,7 +101,7 @@ final class Formation {
       List<String> listed, List<String> present, boolean isNoneSilent, long nowNs) {
     boolean usesSeeds = settings.source().isEmpty();
     boolean hasAll = present.containsAll(listed) && (usesSeeds || settings.nodes() == 1);
-    boolean hasMajority = hasAll || present.size() >= DiscoverySettings.majority(settings.nodes());
+    boolean hasMajority = hasAll || present.size() >= Voters.majority(settings.nodes());
     int rank = usesSeeds && listed.isEmpty() ? 0 : present.indexOf(self);
     majoritySinceNs =
         hasMajority && isNoneSilent

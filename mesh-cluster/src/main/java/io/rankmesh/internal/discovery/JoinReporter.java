@@ -38,7 +38,7 @@ public final class JoinReporter {
   private final Timers<Command> timers;
   private final Cluster cluster;
   private final String name;
-  private final DiscoverySettings settings;
+
   private final WaitingReason reason;
   private Duration interval = FIRST_DIAGNOSIS;
   private Optional<String> reported = Optional.empty();
@@ -48,9 +48,7 @@ public final class JoinReporter {
 
   private record Diagnosed(Optional<String> fault) implements Command {}
 
-  private enum Tick implements Command {
-    DIAGNOSE
-  }
+  private record Diagnose() implements Command {}
 
   private JoinReporter(
       ActorContext<Command> context, Timers<Command> timers, String name, WaitingReason reason) {
@@ -58,7 +56,7 @@ public final class JoinReporter {
     this.timers = timers;
     this.cluster = Cluster.get(context.getSystem());
     this.name = name;
-    this.settings = reason.settings();
+
     this.reason = reason;
   }
 
@@ -85,10 +83,10 @@ public final class JoinReporter {
   }
 
   private Behavior<Command> running() {
-    timers.startSingleTimer(Tick.DIAGNOSE, interval);
+    timers.startSingleTimer(new Diagnose(), interval);
     return Behaviors.receive(Command.class)
         .onMessage(Command.class, command -> !isWaiting(), command -> Behaviors.stopped())
-        .onMessageEquals(Tick.DIAGNOSE, this::onDiagnose)
+        .onMessage(Diagnose.class, due -> onDiagnose())
         .onMessage(Diagnosed.class, this::onDiagnosed)
         .build();
   }
@@ -105,20 +103,13 @@ public final class JoinReporter {
   }
 
   private CompletableFuture<Optional<String>> findFault() {
-    ActorSystem<?> system = context.getSystem();
-    return settings
-        .source()
-        .map(source -> source.addresses(system))
-        .orElseGet(() -> CompletableFuture.completedFuture(settings.seeds()))
-        .thenCompose(
-            listed -> silence(system, listed).thenApply(silence -> reason.fault(listed, silence)));
+    return reason.settings().listed(context.getSystem()).thenCompose(this::findFault);
   }
 
-  private CompletableFuture<Optional<String>> silence(ActorSystem<?> system, List<String> listed) {
+  private CompletableFuture<Optional<String>> findFault(List<String> listed) {
     List<String> others = listed.stream().filter(node -> !node.equals(reason.self())).toList();
-    return reason.needsAllNodes()
-        ? SeedDiagnosis.ofEach(system, others)
-        : SeedDiagnosis.of(system, others);
+    return SeedDiagnosis.of(context.getSystem(), others, reason.needsAllNodes())
+        .thenApply(silence -> reason.fault(listed, silence));
   }
 
   /**
@@ -127,14 +118,12 @@ public final class JoinReporter {
    */
   private Behavior<Command> onDiagnosed(Diagnosed diagnosed) {
     Optional<String> current = diagnosed.fault().filter(fault -> !isMember());
-    if (current.isEmpty() && interval.equals(LONGEST_INTERVAL)) {
-      current =
-          Optional.of(
-              isMember()
-                  ? reason.notAdmitted(ClusterState.unreachable(cluster.state()))
-                  : reason.noCluster());
-    }
     boolean isLong = interval.equals(LONGEST_INTERVAL);
+    if (current.isEmpty() && isLong) {
+      List<String> unreachable = ClusterState.unreachable(cluster.state());
+      current = Optional.of(isMember() ? reason.notAdmitted(unreachable) : reason.noCluster());
+    }
+
     if (current.isPresent() && (!current.equals(reported) || (isLong && !hasWarned))) {
       reported = current;
       hasWarned = isLong;
@@ -142,7 +131,7 @@ public final class JoinReporter {
       log.accept(name + ": " + current.get());
     }
     interval = Collections.min(List.of(interval.multipliedBy(BACKOFF), LONGEST_INTERVAL));
-    timers.startSingleTimer(Tick.DIAGNOSE, interval);
+    timers.startSingleTimer(new Diagnose(), interval);
     return Behaviors.same();
   }
 
@@ -151,11 +140,11 @@ public final class JoinReporter {
   }
 
   private boolean isWaiting() {
-    MemberStatus status = cluster.selfMember().status();
-    return !cluster.isTerminated()
-        && (!isMember()
-            || status.equals(MemberStatus.joining())
-            || (status.equals(MemberStatus.weaklyUp())
-                && cluster.selfMember().hasRole(MeshRoles.SYSTEM)));
+    Member self = cluster.selfMember();
+    // A host is usable as soon as it is weakly up.
+    boolean isJoining =
+        self.status().equals(MemberStatus.joining())
+            || (self.status().equals(MemberStatus.weaklyUp()) && reason.isControlPlane());
+    return !cluster.isTerminated() && (!isMember() || isJoining);
   }
 }

@@ -36,7 +36,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -87,15 +86,17 @@ public final class SeedDiagnosis {
    * @param seeds addresses of nodes
    */
   public static CompletableFuture<Optional<String>> of(ActorSystem<?> system, List<String> seeds) {
-    return reasons(system, seeds)
-        .thenApply(
-            reasons -> reasons.keySet().containsAll(seeds) ? text(reasons) : Optional.empty());
+    return of(system, seeds, false);
   }
 
-  /** Like {@link #of}, for nodes that must all reply. Empty if all of them do. */
-  public static CompletableFuture<Optional<String>> ofEach(
-      ActorSystem<?> system, List<String> seeds) {
-    return reasons(system, seeds).thenApply(SeedDiagnosis::text);
+  /** With {@code needsAll}, the result is empty only if all nodes respond. */
+  static CompletableFuture<Optional<String>> of(
+      ActorSystem<?> system, List<String> seeds, boolean needsAll) {
+    SeedDiagnosis diagnosis = new SeedDiagnosis(system);
+    Map<String, CompletableFuture<Optional<String>>> reasons = new LinkedHashMap<>();
+    seeds.forEach(seed -> reasons.put(seed, diagnosis.reason(AddressFromURIString.parse(seed))));
+    return CompletableFuture.allOf(reasons.values().toArray(CompletableFuture<?>[]::new))
+        .thenApply(all -> text(reasons, needsAll));
   }
 
   /**
@@ -106,36 +107,20 @@ public final class SeedDiagnosis {
     return new SeedDiagnosis(system).connectionProblem(node);
   }
 
-  /** Returns the reason of each seed that does not reply. */
-  private static CompletableFuture<Map<String, String>> reasons(
-      ActorSystem<?> system, List<String> seeds) {
-    SeedDiagnosis diagnosis = new SeedDiagnosis(system);
-    Map<String, CompletableFuture<Optional<String>>> pending = new LinkedHashMap<>();
-    for (String seed : seeds) {
-      pending.put(seed, diagnosis.reason(AddressFromURIString.parse(seed)));
-    }
-    return CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            all -> {
-              Map<String, String> reasons = new LinkedHashMap<>();
-              pending.forEach(
-                  (seed, reason) -> reason.join().ifPresent(text -> reasons.put(seed, text)));
-              return reasons;
-            });
-  }
-
-  /** Groups the seeds by reason. */
-  private static Optional<String> text(Map<String, String> reasons) {
-    if (reasons.isEmpty()) {
-      return Optional.empty();
-    }
+  /** Groups the seeds by their reasons, which must be complete. */
+  private static Optional<String> text(
+      Map<String, CompletableFuture<Optional<String>>> reasons, boolean needsAll) {
     Map<String, String> seeds = new LinkedHashMap<>();
-    reasons.forEach(
-        (seed, reason) -> seeds.merge(reason, seed, (one, other) -> one + " or " + other));
-    return Optional.of(
-        seeds.entrySet().stream()
-            .map(entry -> entry.getValue() + ", " + entry.getKey())
-            .collect(Collectors.joining("; or ")));
+    for (var seed : reasons.entrySet()) {
+      Optional<String> reason = seed.getValue().join();
+      if (reason.isEmpty() && !needsAll) {
+        return Optional.empty();
+      }
+      reason.ifPresent(why -> seeds.merge(why, seed.getKey(), (a, b) -> a + " or " + b));
+    }
+    return seeds.keySet().stream()
+        .map(why -> seeds.get(why) + ", " + why)
+        .reduce((a, b) -> a + "; or " + b);
   }
 
   /**

@@ -3,7 +3,6 @@ package io.rankmesh.internal.discovery;
 import akka.actor.Address;
 import akka.actor.AddressFromURIString;
 import akka.actor.DeadLetterSuppression;
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.eventstream.EventStream;
@@ -121,12 +120,11 @@ public final class SeedJoiner {
   }
 
   private Behavior<Command> running() {
-    ActorRef<WaitingNode> calls =
-        context.messageAdapter(WaitingNode.class, node -> new Called(node.address()));
+    var calls = context.messageAdapter(WaitingNode.class, node -> new Called(node.address()));
     context.getSystem().eventStream().tell(new EventStream.Subscribe<>(WaitingNode.class, calls));
     timers.startTimerWithFixedDelay(Tick.PROBE, PROBE_INTERVAL);
     timers.startTimerWithFixedDelay(Tick.NEXT_ROUND, ROUND);
-    context.getSelf().tell(settings.source().isPresent() ? Tick.LOOK_UP : Tick.PROBE);
+    context.getSelf().tell(Tick.LOOK_UP);
     return Behaviors.receive(Command.class)
         .onMessage(Command.class, command -> isMember(), command -> Behaviors.stopped())
         .onMessage(Listed.class, this::onListed)
@@ -144,7 +142,7 @@ public final class SeedJoiner {
   private Behavior<Command> onLookUp() {
     List<String> last = listed;
     context.pipeToSelf(
-        settings.source().orElseThrow().addresses(context.getSystem()),
+        settings.listed(context.getSystem()),
         (nodes, failure) -> new Listed(failure == null ? nodes : last));
     return Behaviors.same();
   }

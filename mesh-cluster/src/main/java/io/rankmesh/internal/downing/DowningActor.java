@@ -4,12 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import akka.actor.AbstractActorWithTimers;
 import akka.actor.ActorRef;
-import akka.actor.Deploy;
-import akka.actor.Props;
+import akka.actor.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Receive;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent;
+import akka.cluster.ClusterEvent.MemberEvent;
+import akka.cluster.ClusterEvent.UnreachableMember;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
@@ -18,9 +19,9 @@ import akka.event.LoggingAdapter;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import com.typesafe.config.Config;
 import io.rankmesh.admin.MeshCommands;
+import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.downing.DowningStrategy.Wait;
 import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
-import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.ProtocolMessage;
 import java.time.Duration;
@@ -30,10 +31,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -56,15 +55,16 @@ final class DowningActor extends AbstractActorWithTimers {
    */
   private static final Duration CALLS = Duration.ofSeconds(5);
 
-  private final LoggingAdapter log = Logging.getLogger(getContext().getSystem(), this);
-  private final Cluster cluster = Cluster.get(getContext().getSystem());
-  private final Leases leases = Leases.get(Adapter.toTyped(getContext().getSystem()));
+  private final ActorSystem system = getContext().getSystem();
+  private final Config config = system.settings().config();
+  private final LoggingAdapter log = Logging.getLogger(system, this);
+  private final Cluster cluster = Cluster.get(system);
+  private final Leases leases = Leases.get(Adapter.toTyped(system));
+  private final LeaseSettings settings = LeaseSettings.from(config);
   private final String self = ClusterView.name(cluster.selfUniqueAddress());
   private final Map<String, ProcessProbe> probes = new HashMap<>();
   private final Set<String> downed = new HashSet<>();
   private final DowningStrategy strategy;
-  private final LeaseSettings settings;
-  private final Supplier<CompletableFuture<List<String>>> discovery;
   private Set<String> missing = Set.of();
   private Wait waitsFor = Wait.NOTHING;
   private Wait logged = Wait.NOTHING;
@@ -82,46 +82,18 @@ final class DowningActor extends AbstractActorWithTimers {
    */
   record OtherMesh(String address) implements ProtocolMessage {}
 
-  private DowningActor(
-      Duration stableAfter,
-      LeaseSettings settings,
-      Supplier<CompletableFuture<List<String>>> discovery) {
-    this.discovery = discovery;
+  /** Creates the actor, which downs a node that has been unreachable for {@code stableAfter}. */
+  DowningActor(Duration stableAfter) {
     this.strategy = new DowningStrategy(self, stableAfter, settings);
-    this.settings = settings;
-  }
-
-  /**
-   * Returns the props of the actor.
-   *
-   * @param stableAfter how long a node must be unreachable before it is removed
-   * @param discovery looks up the addresses of the control plane nodes
-   */
-  static Props props(
-      Duration stableAfter,
-      LeaseSettings settings,
-      Supplier<CompletableFuture<List<String>>> discovery) {
-    return Props.create(
-            DowningActor.class, () -> new DowningActor(stableAfter, settings, discovery))
-        .withDeploy(Deploy.local())
-        .withMailbox(MeshProps.MAILBOX);
   }
 
   @Override
   public void preStart() {
-    getContext()
-        .getSystem()
-        .eventStream()
-        .subscribe(getSelf(), ThisActorSystemQuarantinedEvent.class);
-    getContext().getSystem().eventStream().subscribe(getSelf(), MeshStopped.class);
+    system.eventStream().subscribe(getSelf(), ThisActorSystemQuarantinedEvent.class);
+    system.eventStream().subscribe(getSelf(), MeshStopped.class);
     cluster.subscribe(
-        getSelf(),
-        ClusterEvent.initialStateAsEvents(),
-        ClusterEvent.UnreachableMember.class,
-        ClusterEvent.MemberJoined.class,
-        ClusterEvent.MemberUp.class,
-        ClusterEvent.MemberRemoved.class);
-    getTimers().startSingleTimer(Tick.CHECK, Tick.CHECK, IDLE);
+        getSelf(), ClusterEvent.initialStateAsEvents(), MemberEvent.class, UnreachableMember.class);
+    checkAfter(IDLE);
   }
 
   @Override
@@ -130,9 +102,7 @@ final class DowningActor extends AbstractActorWithTimers {
         .matchEquals(Tick.CHECK, tick -> check())
         .matchEquals(Tick.CALL, tick -> onWaiting())
         .match(ClusterEvent.MemberRemoved.class, this::onMemberRemoved)
-        .match(
-            ClusterEvent.ClusterDomainEvent.class,
-            event -> getTimers().startSingleTimer(Tick.CHECK, Tick.CHECK, BUSY))
+        .match(ClusterEvent.ClusterDomainEvent.class, event -> checkAfter(BUSY))
         .match(WaitingNode.class, this::onWaitingNode)
         .match(MeshStopped.class, stopped -> hasMeshStopped = true)
         .match(OtherMesh.class, this::onOtherMesh)
@@ -140,10 +110,13 @@ final class DowningActor extends AbstractActorWithTimers {
         .build();
   }
 
+  private void checkAfter(Duration delay) {
+    getTimers().startSingleTimer(Tick.CHECK, Tick.CHECK, delay);
+  }
+
   private void check() {
     ClusterView view = ClusterView.of(cluster.state());
-    boolean hasNewLoss = !probes.keySet().containsAll(view.unreachable());
-    getTimers().startSingleTimer(Tick.CHECK, Tick.CHECK, hasNewLoss ? BUSY : IDLE);
+    checkAfter(probes.keySet().containsAll(view.unreachable()) ? IDLE : BUSY);
     if (!view.notDown().containsKey(self)
         || isExiting(cluster.selfMember())
         || leases.state().exited().contains(self)) {
@@ -197,12 +170,10 @@ final class DowningActor extends AbstractActorWithTimers {
   /** Returns the unreachable members on this machine whose process has exited. */
   private Stream<String> exited(ClusterView view) {
     probes.keySet().retainAll(view.unreachable());
-    view.unreachable()
-        .forEach(
-            node -> probes.computeIfAbsent(node, n -> ProcessProbe.of(view.member(n).address())));
-    return probes.keySet().stream()
-        .filter(
-            node -> !isExiting(view.member(node)) && requireNonNull(probes.get(node)).hasExited());
+    for (String node : view.unreachable()) {
+      probes.computeIfAbsent(node, first -> ProcessProbe.of(view.member(node).address()));
+    }
+    return probes.keySet().stream().filter(node -> requireNonNull(probes.get(node)).hasExited());
   }
 
   private void down(Member member, boolean hasExited) {
@@ -210,9 +181,8 @@ final class DowningActor extends AbstractActorWithTimers {
         "removing node {} from the cluster: {}",
         member.address(),
         hasExited ? "it has exited" : "it is unreachable, or can't reach the nodes that it needs");
-    String name = ClusterView.name(member);
-    if (hasExited && !leases.state().exited().contains(name)) {
-      leases.reportExit(name, List.of());
+    if (hasExited && !leases.state().exited().contains(ClusterView.name(member))) {
+      leases.reportExit(ClusterState.node(member), List.of());
     }
     cluster.down(member.address());
   }
@@ -251,9 +221,9 @@ final class DowningActor extends AbstractActorWithTimers {
     if (wait == Wait.HOSTS) {
       return "most hosts, which may still be running their ranks";
     } else if (wait == Wait.OTHER_MEMBERS) {
-      return "its broken links to other nodes";
+      return "the repair of its links to other nodes";
     } else if (!ClusterInternals.hasBeenUp(cluster.selfMember())) {
-      return "its admission, which needs every member to be reachable, and most control plane nodes";
+      return "its admission, which needs all members to be reachable and most control plane nodes";
     }
     return "the control plane " + missing.stream().map(ClusterView::address).toList();
   }
@@ -265,19 +235,17 @@ final class DowningActor extends AbstractActorWithTimers {
     } else if (hasMeshStopped) {
       PROGRESS.info("the mesh has stopped, and its control plane nodes are leaving");
     } else {
-      Config config = getContext().getSystem().settings().config();
+      Duration limit = waitsFor == Wait.ADMISSION ? settings.duration() : settings.outage();
+      String then = waitsFor == Wait.HOSTS ? "removes them" : "exits";
       String down = MeshCommands.of(config, cluster.selfAddress().toString()).line("down", "NODE");
+      String hint =
+          " If the unreachable nodes %s have stopped, run `%s`".formatted(unreachable, down);
       log.warning(
-          "this node is waiting for %s, for up to %d s. Then it %s. Restart lost nodes, with their stores.%s"
-              .formatted(
-                  subject(waitsFor),
-                  (waitsFor == Wait.ADMISSION ? settings.duration() : settings.outage())
-                      .toSeconds(),
-                  waitsFor == Wait.HOSTS ? "removes them" : "exits",
-                  unreachable.isEmpty()
-                      ? ""
-                      : " If the unreachable nodes %s have stopped, run `%s`"
-                          .formatted(unreachable, down)));
+          "this node is waiting for {}. It {} after {} s. Restart lost nodes, with their stores.{}",
+          subject(waitsFor),
+          then,
+          limit.toSeconds(),
+          unreachable.isEmpty() ? "" : hint);
     }
   }
 
@@ -286,18 +254,13 @@ final class DowningActor extends AbstractActorWithTimers {
    * nodes. They may have removed this node, or have restarted in another cluster.
    */
   private void callControlPlane() {
-    var system = getContext().getSystem();
     ActorRef caller = getSelf();
+    String path = caller.path().toStringWithoutAddress();
     var call = new WaitingNode(cluster.selfAddress().toString());
-    Consumer<String> send =
-        node ->
-            system.actorSelection(node + caller.path().toStringWithoutAddress()).tell(call, caller);
-    Stream.concat(
-            missing.stream().map(ClusterView::address),
-            system.settings().config().getStringList("akka.cluster.seed-nodes").stream())
-        .distinct()
-        .forEach(send);
-    var unused = discovery.get().thenAccept(nodes -> nodes.forEach(send)); // the next call retries
+    Consumer<String> send = node -> system.actorSelection(node + path).tell(call, caller);
+    missing.stream().map(ClusterView::address).forEach(send);
+    var listed = DiscoverySettings.from(config).listed(Adapter.toTyped(system));
+    var unused = listed.thenAccept(nodes -> nodes.forEach(send)); // the next call retries
   }
 
   /**
@@ -308,7 +271,7 @@ final class DowningActor extends AbstractActorWithTimers {
   private void onWaitingNode(WaitingNode node) {
     Set<String> members = ClusterView.of(cluster.state()).notDown().keySet();
     if (!members.contains(self)) {
-      getContext().getSystem().eventStream().publish(node);
+      system.eventStream().publish(node);
     } else if (ClusterView.isControlPlane(cluster.selfMember())
         && leases.isServing()
         && members.stream().map(ClusterView::address).noneMatch(node.address()::equals)) {
@@ -334,8 +297,7 @@ final class DowningActor extends AbstractActorWithTimers {
    * or a partition.
    */
   private void onQuarantined(ThisActorSystemQuarantinedEvent event) {
-    UniqueAddress other =
-        UniqueAddress.apply(event.remoteAddress().address(), event.remoteAddress().uid());
+    var other = new UniqueAddress(event.remoteAddress().address(), event.remoteAddress().uid());
     if (ClusterView.of(cluster.state()).notDown().containsKey(ClusterView.name(other))) {
       exit(
           other.address()

@@ -157,11 +157,11 @@ final class DowningStrategy {
     Set<String> controlPlane = seen.members().controlPlane();
     controlPlane.retainAll(running);
     Set<String> side =
-        PartitionDecision.of(running, controlPlane, seen.majority(), seen.reports()).together();
+        PartitionDecision.together(running, controlPlane, seen.majority(), seen.reports());
     controlPlane.retainAll(side);
     return controlPlane.size() >= seen.majority()
         ? side
-        : PartitionDecision.of(running, Set.of(), seen.majority(), seen.reports()).together();
+        : PartitionDecision.together(running, Set.of(), seen.majority(), seen.reports());
   }
 
   private Wait waitsFor(Observation seen, Set<String> side, Set<String> reached, long nowNs) {

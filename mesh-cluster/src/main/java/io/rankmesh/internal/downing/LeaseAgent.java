@@ -17,6 +17,7 @@ import akka.cluster.MemberStatus;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
 import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.ProtocolMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -55,8 +56,9 @@ final class LeaseAgent {
    */
   private final Map<String, Integer> missed = new HashMap<>();
 
-  private final Map<String, Integer> majorities = new HashMap<>();
-  private final Map<String, List<String>> lostByControlPlane = new HashMap<>();
+  /** The latest reply of each control plane node. */
+  private final Map<String, Confirmed> replies = new HashMap<>();
+
   private final Map<String, Long> releasedNs = new HashMap<>();
   private final LeaseLedger ledger;
   private ClusterView view;
@@ -162,10 +164,7 @@ final class LeaseAgent {
 
   /** Sends a message to the LeaseAgent at a node address, even if that node has restarted. */
   static void send(ActorSystem<?> system, String to, Command message) {
-    system
-        .classicSystem()
-        .actorSelection(to + "/system/" + NAME)
-        .tell(message, ActorRef.noSender());
+    new TypedSelection<Command>(system, to + "/system/" + NAME).tell(message);
   }
 
   private Behavior<Command> running(TimerScheduler<Command> timers) {
@@ -207,10 +206,9 @@ final class LeaseAgent {
     }
     Set<String> asked = ask();
     missed.keySet().retainAll(asked);
-    lostByControlPlane.keySet().retainAll(asked);
+    replies.keySet().retainAll(asked);
     asked.forEach(node -> missed.merge(node, 1, Integer::sum));
 
-    majorities.keySet().retainAll(view.members().names(node -> true));
     releasedNs.values().removeIf(at -> System.nanoTime() - at > settings.outage().toNanos());
     return publish();
   }
@@ -287,8 +285,7 @@ final class LeaseAgent {
     if (sender != null && reply.request.node.equals(self)) {
       missed.put(reply.sender, 0);
       if (ClusterView.isControlPlane(sender)) {
-        lostByControlPlane.put(reply.sender, reply.lostControlPlane);
-        majorities.put(reply.sender, reply.settings.majority());
+        replies.put(reply.sender, reply);
       }
       if (reply.renews) {
         lease.confirmed(reply.sender, reply.request.askedNs, reply.settings, System.nanoTime());
@@ -340,8 +337,16 @@ final class LeaseAgent {
     missed.keySet().stream()
         .filter(this::isLost)
         .forEach(node -> reports.add(new Unreachable(self, node)));
-    lostByControlPlane.forEach(
-        (member, lost) -> lost.forEach(node -> reports.add(new Unreachable(member, node))));
+    for (Confirmed reply : replies.values()) {
+      reply.lostControlPlane.forEach(node -> reports.add(new Unreachable(reply.sender, node)));
+    }
+    // A host learns the majority from the control plane nodes. The lowest is the safest to assume.
+    int majority =
+        view.members().controlPlane().stream()
+            .map(replies::get)
+            .mapToInt(it -> (it == null ? settings : it.settings).majority())
+            .min()
+            .orElse(settings.majority());
     boolean isUnlimited =
         isMember()
             && settings.majority() == 1
@@ -354,10 +359,7 @@ final class LeaseAgent {
             isUnlimited,
             Set.copyOf(view.notDown().keySet()),
             expiryNs,
-            view.members().controlPlane().stream()
-                .mapToInt(member -> majorities.getOrDefault(member, settings.majority()))
-                .min()
-                .orElse(settings.majority()),
+            majority,
             reports,
             ledger.extending(),
             Set.copyOf(releasedNs.keySet()),

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.settings.Settings;
+import io.rankmesh.internal.store.core.Voters;
 import java.time.Duration;
 
 /**
@@ -30,7 +31,7 @@ public record LeaseSettings(Duration duration, Duration outage, int majority) {
             .getDuration("akka.cluster.failure-detector.acceptable-heartbeat-pause")
             .plus(config.getDuration("akka.cluster.split-brain-resolver.stable-after")),
         Settings.at(config, "mesh").positiveDuration("tolerated-outage"),
-        isControlPlane ? DiscoverySettings.majority(DiscoverySettings.nodes(config)) : 1);
+        isControlPlane ? Voters.majority(DiscoverySettings.nodes(config)) : 1);
   }
 
   /**

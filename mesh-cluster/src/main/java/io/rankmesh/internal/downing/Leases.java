@@ -148,11 +148,7 @@ public final class Leases implements Extension, HostLease {
    * @param others addresses of further nodes to notify, whose cluster this node has not joined yet
    */
   public void reportExit(ClusterNode node, List<String> others) {
-    reportExit(ClusterView.name(node), others);
-  }
-
-  void reportExit(String node, List<String> others) {
-    broadcast(new LeaseAgent.Exited(node), others);
+    broadcast(new LeaseAgent.Exited(ClusterView.name(node)), others);
   }
 
   private void broadcast(LeaseAgent.Command message, List<String> others) {

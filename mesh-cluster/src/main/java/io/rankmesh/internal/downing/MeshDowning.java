@@ -1,14 +1,13 @@
 package io.rankmesh.internal.downing;
 
 import akka.actor.ActorSystem;
+import akka.actor.Deploy;
 import akka.actor.Props;
 import akka.cluster.DowningProvider;
 import com.typesafe.config.Config;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.settings.Settings;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import scala.Option;
 import scala.Some;
 import scala.concurrent.duration.FiniteDuration;
@@ -27,9 +26,6 @@ public final class MeshDowning extends DowningProvider {
 
   private final Duration stableAfter;
   private final Duration margin;
-  private final LeaseSettings leases;
-  private volatile Supplier<CompletableFuture<List<String>>> discovery =
-      () -> CompletableFuture.completedFuture(List.of());
 
   /**
    * Creates the provider from the system's configuration; called by Akka.
@@ -40,18 +36,10 @@ public final class MeshDowning extends DowningProvider {
     Config config = system.settings().config();
     this.stableAfter =
         Settings.at(config, "akka.cluster.split-brain-resolver").positiveDuration("stable-after");
-    this.leases = LeaseSettings.from(config);
+
     Config cluster = config.getConfig("akka.cluster");
     boolean isOff = cluster.getString(MARGIN).equals("off");
     this.margin = isOff ? Duration.ZERO : cluster.getDuration(MARGIN);
-  }
-
-  /**
-   * Sets how a node that has lost its control plane looks up the current addresses of the control
-   * plane nodes.
-   */
-  public void discoverWith(Supplier<CompletableFuture<List<String>>> lookup) {
-    discovery = lookup;
   }
 
   /** Returns how long a new control plane waits after the node of the old one was removed. */
@@ -62,6 +50,7 @@ public final class MeshDowning extends DowningProvider {
 
   @Override
   public Option<Props> downingActorProps() {
-    return Some.apply(DowningActor.props(stableAfter, leases, () -> discovery.get()));
+    Props props = Props.create(DowningActor.class, () -> new DowningActor(stableAfter));
+    return Some.apply(props.withDeploy(Deploy.local()).withMailbox(MeshProps.MAILBOX));
   }
 }

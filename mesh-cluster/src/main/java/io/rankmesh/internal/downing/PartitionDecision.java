@@ -1,6 +1,5 @@
 package io.rankmesh.internal.downing;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,119 +23,76 @@ import java.util.TreeSet;
  * <p>As a result, earlier reports from a node that has died have no effect, and of two nodes that
  * can reach everyone but each other, one stays. All nodes with the same reports reach the same
  * decision.
- *
- * @param together nodes that continue
- * @param lost nodes that do not
  */
-record PartitionDecision(Set<String> together, Set<String> lost) {
-  /**
-   * The most nodes for which the search for the largest fully connected set is exhaustive, not
-   * greedy.
-   */
-  private static final int FEW = 10;
+final class PartitionDecision {
+  /** For each node, the nodes that it can't reach or that can't reach it. */
+  private final Map<String, Set<String>> conflicts = new HashMap<>();
+
+  /** For each node, the nodes that can't reach it. */
+  private final Map<String, Set<String>> observers = new HashMap<>();
 
   /** A report that one node can't reach another. */
   record Unreachable(String observer, String subject) {}
 
+  private PartitionDecision(Set<String> known, Collection<Unreachable> reports) {
+    for (Unreachable report : reports) {
+      if (known.contains(report.observer()) && known.contains(report.subject())) {
+        conflicts.computeIfAbsent(report.observer(), n -> new HashSet<>()).add(report.subject());
+        conflicts.computeIfAbsent(report.subject(), n -> new HashSet<>()).add(report.observer());
+        observers.computeIfAbsent(report.subject(), n -> new HashSet<>()).add(report.observer());
+      }
+    }
+  }
+
   /**
-   * Decides which nodes stay in the cluster, given the reports of unreachability in {@code
-   * reports}. Ignores reports that involve unknown nodes.
+   * Returns the nodes that stay in the cluster. Ignores reports that involve unknown nodes.
    *
    * @param majority how many control plane nodes must grant a lease
    */
-  static PartitionDecision of(
+  static Set<String> together(
       Set<String> nodes, Set<String> controlPlane, int majority, Collection<Unreachable> reports) {
-    Conflicts conflicts = new Conflicts(nodes, reports);
-    Set<String> others = new TreeSet<>(nodes);
-    others.removeAll(controlPlane);
-    Comparator<String> preference =
-        Comparator.comparingLong((String node) -> conflicts.count(node, others))
-            .thenComparing(Comparator.naturalOrder());
-    Set<String> together =
-        conflicts.largestSet(
-            controlPlane.stream().filter(nodes::contains).sorted(preference).toList());
-    if (together.size() > Math.max(majority, controlPlane.size() / 2 + 1)) {
-      together.removeIf(node -> conflicts.lostOnlyBy(node, others) > others.size() / 2);
-    }
-    others.removeIf(node -> conflicts.isAny(node, together));
-    others.stream()
-        .sorted(
-            Comparator.comparingLong((String node) -> conflicts.count(node, others))
-                .thenComparingInt(conflicts::timesLost))
-        .filter(node -> !conflicts.isAny(node, together))
-        .forEach(together::add);
-    Set<String> lost = new TreeSet<>(nodes);
-    lost.removeAll(together);
-    return new PartitionDecision(together, lost);
+    return new PartitionDecision(nodes, reports).together(nodes, controlPlane, majority);
   }
 
-  /** The pairs of nodes of which at least one can't reach the other. */
-  private static final class Conflicts {
-    private final Map<String, Set<String>> of = new HashMap<>();
-    private final Map<String, Set<String>> observers = new HashMap<>();
-
-    Conflicts(Set<String> known, Collection<Unreachable> reports) {
-      for (Unreachable report : reports) {
-        if (known.contains(report.observer()) && known.contains(report.subject())) {
-          of.computeIfAbsent(report.observer(), n -> new HashSet<>()).add(report.subject());
-          of.computeIfAbsent(report.subject(), n -> new HashSet<>()).add(report.observer());
-          observers.computeIfAbsent(report.subject(), n -> new HashSet<>()).add(report.observer());
-        }
-      }
+  private Set<String> together(Set<String> nodes, Set<String> controlPlane, int majority) {
+    Set<String> others = new TreeSet<>(nodes);
+    others.removeAll(controlPlane);
+    Comparator<String> fewestConflicts = Comparator.comparingLong(node -> conflicts(node, others));
+    Set<String> together =
+        largestClique(
+            new TreeSet<>(controlPlane)
+                .stream().filter(nodes::contains).sorted(fewestConflicts).toList());
+    if (together.size() > Math.max(majority, controlPlane.size() / 2 + 1)) {
+      together.removeIf(node -> lostOnlyBy(node, others) > others.size() / 2);
     }
+    others.removeIf(node -> conflicts(node, together) > 0);
+    others.stream()
+        .sorted(
+            fewestConflicts.thenComparingInt(node -> observers.getOrDefault(node, Set.of()).size()))
+        .filter(node -> conflicts(node, together) == 0)
+        .forEach(together::add);
+    return together;
+  }
 
-    long lostOnlyBy(String observer, Set<String> among) {
-      return among.stream().filter(node -> Set.of(observer).equals(observers.get(node))).count();
-    }
+  private long lostOnlyBy(String observer, Set<String> among) {
+    return among.stream().filter(node -> Set.of(observer).equals(observers.get(node))).count();
+  }
 
-    int timesLost(String node) {
-      return observers.getOrDefault(node, Set.of()).size();
-    }
+  private long conflicts(String node, Collection<String> among) {
+    return conflicts.getOrDefault(node, Set.of()).stream().filter(among::contains).count();
+  }
 
-    boolean isAny(String node, Set<String> among) {
-      return count(node, among) > 0;
+  /** Returns the largest set of nodes that can all reach each other. Earlier nodes win a tie. */
+  private Set<String> largestClique(List<String> nodes) {
+    if (nodes.isEmpty()) {
+      return new TreeSet<>();
     }
-
-    long count(String node, Set<String> among) {
-      return of.getOrDefault(node, Set.of()).stream().filter(among::contains).count();
-    }
-
-    /**
-     * Returns the largest set of nodes that can all reach each other, or the first one if there is
-     * a tie. Large clusters use a greedy search instead, which may find a smaller set.
-     */
-    Set<String> largestSet(List<String> sorted) {
-      if (sorted.size() > FEW) {
-        Set<String> some = new TreeSet<>();
-        sorted.stream()
-            .sorted(Comparator.comparingInt(this::timesLost))
-            .filter(node -> !isAny(node, some))
-            .forEach(some::add);
-        return some;
-      }
-      return largestSet(sorted, 0, new ArrayList<>(), new ArrayList<>());
-    }
-
-    /**
-     * Extends {@code chosen} by backtracking to the largest set of nodes that can all reach each
-     * other. Earlier nodes win a tie.
-     */
-    private Set<String> largestSet(
-        List<String> all, int next, List<String> chosen, List<String> best) {
-      if (next == all.size()) {
-        if (chosen.size() > best.size()) {
-          best.clear();
-          best.addAll(chosen);
-        }
-        return new TreeSet<>(best);
-      }
-      String node = all.get(next);
-      if (chosen.stream().noneMatch(of.getOrDefault(node, Set.of())::contains)) {
-        chosen.add(node);
-        largestSet(all, next + 1, chosen, best);
-        chosen.remove(chosen.size() - 1);
-      }
-      return largestSet(all, next + 1, chosen, best);
-    }
+    List<String> rest = nodes.subList(1, nodes.size());
+    Set<String> first = Set.of(nodes.get(0));
+    Set<String> with =
+        largestClique(rest.stream().filter(it -> conflicts(it, first) == 0).toList());
+    with.addAll(first);
+    Set<String> without = conflicts(nodes.get(0), rest) <= 1 ? Set.of() : largestClique(rest);
+    return without.size() > with.size() ? without : with;
   }
 }

@@ -67,14 +67,8 @@ public final class ProcessProbe {
     }
   }
 
-  /** Observes the process that listens at this address. */
-  ProcessProbe(String host, int port) {
-    this(host, port, false);
-  }
-
-  private ProcessProbe(String host, int port, boolean isMovable) {
-    this.resolver =
-        () -> CompletableFuture.supplyAsync(() -> find(host, port), Background.EXECUTOR);
+  private ProcessProbe(Address address, boolean isMovable) {
+    this.resolver = () -> CompletableFuture.supplyAsync(() -> find(address), Background.EXECUTOR);
     this.isMovable = isMovable;
     this.node = resolver.get();
     CLEANER.register(this, connection);
@@ -82,7 +76,7 @@ public final class ProcessProbe {
 
   /** Observes the node at this address. */
   public static ProcessProbe of(Address node) {
-    return new ProcessProbe(node.getHost().orElseThrow(), node.getPort().orElseThrow());
+    return new ProcessProbe(node, false);
   }
 
   /**
@@ -90,15 +84,15 @@ public final class ProcessProbe {
    * respond. A restarted container keeps its name, but gets another IP address.
    */
   public static ProcessProbe ofMovable(Address node) {
-    return new ProcessProbe(node.getHost().orElseThrow(), node.getPort().orElseThrow(), true);
+    return new ProcessProbe(node, true);
   }
 
   /** Resolves a host name, and checks whether it belongs to this machine. Blocks. */
-  private static Node find(String host, int port) {
+  private static Node find(Address node) {
     try {
-      InetAddress ip = InetAddress.getByName(host);
+      InetAddress ip = InetAddress.getByName(node.getHost().orElseThrow());
       return new Node(
-          new InetSocketAddress(ip, port),
+          new InetSocketAddress(ip, node.getPort().orElseThrow()),
           ip.isLoopbackAddress() || NetworkInterface.getByInetAddress(ip) != null);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

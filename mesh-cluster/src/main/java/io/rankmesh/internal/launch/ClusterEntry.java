@@ -11,7 +11,6 @@ import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.discovery.FormerCluster;
 import io.rankmesh.internal.discovery.JoinReporter;
 import io.rankmesh.internal.discovery.SeedJoiner;
-import io.rankmesh.internal.downing.MeshDowning;
 import io.rankmesh.internal.store.StoreDirectory;
 import io.rankmesh.internal.store.StoreSettings;
 import java.io.IOException;
@@ -105,9 +104,6 @@ public final class ClusterEntry {
    */
   public void start(ActorSystem<?> system, String name) {
 
-    if (akka.cluster.Cluster.get(system).downingProvider() instanceof MeshDowning downing) {
-      settings.source().ifPresent(source -> downing.discoverWith(() -> source.addresses(system)));
-    }
     JoinReporter.start(system, name, settings, !isNew);
     if (usesSeedJoiner()) {
       SeedJoiner.start(system, name, settings, !isNew, former);

@@ -71,7 +71,6 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
 
   private final AtomicBoolean isTerminatingLast = new AtomicBoolean();
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
-  private volatile boolean hasStoredWorlds;
 
   ControlPlaneNode(ActorSystem<?> system, ActorRef<CodeAgent.Command> codeAgent) {
     this.system = system;
@@ -80,10 +79,6 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
     Leases.get(system).serveAfter(members.whenCaughtUp());
     this.code = new WorldCode(codeAgent);
     this.store = new DistributedWorldStore(system, settings, members, this);
-  }
-
-  boolean hasStoredWorlds() {
-    return hasStoredWorlds;
   }
 
   ControlPlaneMembers members() {
@@ -174,9 +169,7 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
 
   @Override
   public void onBucket(Bucket bucket) {
-    if (!bucket.worlds().isEmpty()) {
-      hasStoredWorlds = true;
-    }
+
     code.onBucket(bucket);
   }
 

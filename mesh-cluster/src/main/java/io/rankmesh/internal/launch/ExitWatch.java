@@ -26,17 +26,13 @@ final class ExitWatch {
    */
   static void start(ActorSystem<?> system, ProcId proc, Runnable stopActors) {
     LocalProcs procs = LocalProcs.get(system);
-    Thread hook =
-        new Thread(
-            () -> {
-              List<String> callers = callers(procs, Optional.of(proc));
-              callers.forEach(System.err::println);
-              if (callers.isEmpty()) {
-                stopActors.run();
-              }
-            },
-            "exit-watch");
-    Runtime.getRuntime().addShutdownHook(hook);
+    Runnable hook =
+        () -> {
+          if (!printCallers(procs, Optional.of(proc))) {
+            stopActors.run();
+          }
+        };
+    Runtime.getRuntime().addShutdownHook(new Thread(hook, "exit-watch"));
   }
 
   /**
@@ -45,9 +41,7 @@ final class ExitWatch {
    */
   static void startForHost(ActorSystem<?> system) {
     LocalProcs procs = LocalProcs.get(system);
-    Thread hook =
-        new Thread(
-            () -> callers(procs, Optional.empty()).forEach(System.err::println), "exit-watch");
+    Thread hook = new Thread(() -> printCallers(procs, Optional.empty()), "exit-watch");
     Runtime.getRuntime().addShutdownHook(hook);
     Background.fromAkka(system.getWhenTerminated()).thenRun(() -> removeHook(hook));
   }
@@ -61,11 +55,11 @@ final class ExitWatch {
   }
 
   /**
-   * Describes each thread that is inside System.exit.
+   * Prints each thread that is inside System.exit, and returns whether there was one.
    *
    * @param owner the proc that all threads belong to; if empty, only actors are named
    */
-  private static List<String> callers(LocalProcs procs, Optional<ProcId> owner) {
+  private static boolean printCallers(LocalProcs procs, Optional<ProcId> owner) {
     List<String> callers = new ArrayList<>();
     for (Map.Entry<Thread, StackTraceElement[]> each : Thread.getAllStackTraces().entrySet()) {
       Thread thread = each.getKey();
@@ -80,7 +74,8 @@ final class ExitWatch {
         callers.add(who.get() + " called System.exit, at " + at + ":" + call.get().getLineNumber());
       }
     }
-    return callers;
+    callers.forEach(System.err::println);
+    return !callers.isEmpty();
   }
 
   /**

@@ -75,8 +75,8 @@ public final class MeshNode implements Extension {
     this.self = Cluster.get(system).selfMember();
     requireCanonical(self.address().getHost().orElseThrow());
     CodeSettings cached = CodeSettings.from(system.settings().config());
-    Optional<CodeSettings> stored =
-        store(system, self).map(store -> cached.withCache(StoreSettings.code(store)));
+    Optional<Path> store = store(system, self);
+    Optional<CodeSettings> stored = store.map(it -> cached.withCache(StoreSettings.code(it)));
     ActorRef<CodeAgent.Command> codeAgent =
         startCodeAgent(system, stored.orElse(cached), NodeActors.CODE_AGENT);
     this.controlPlaneNode =
@@ -84,8 +84,7 @@ public final class MeshNode implements Extension {
             ? Optional.of(new ControlPlaneNode(system, codeAgent))
             : Optional.empty();
     controlPlaneNode.ifPresent(node -> node.whenTerminated().thenAccept(terminated::complete));
-    store(system, self)
-        .ifPresent(store -> MemberRecorder.start(system, LastMembers.in(store), whenCaughtUp()));
+    store.ifPresent(it -> MemberRecorder.start(system, LastMembers.in(it), whenCaughtUp()));
     Behavior<SystemMessage> whenElected =
         controlPlaneNode.map(ControlPlaneNode::whenElected).orElseGet(Behaviors::empty);
     this.controlPlane = ControlPlaneNode.find(system, whenElected);
@@ -107,10 +106,8 @@ public final class MeshNode implements Extension {
       ExitWatch.startForHost(system);
       // The host gets a separate CodeAgent, because programs run in its directory and must not fill
       // the store's disk.
-      this.host =
-          Optional.of(
-              startHost(
-                  stored.isEmpty() ? codeAgent : startCodeAgent(system, cached, "mesh-host-code")));
+      var own = stored.isEmpty() ? codeAgent : startCodeAgent(system, cached, "mesh-host-code");
+      this.host = Optional.of(startHost(own));
     } else {
       this.host = Optional.empty();
     }

@@ -78,10 +78,7 @@ public final class NodeTermination {
         CoordinatedShutdown.PhaseBeforeServiceUnbind(),
         "mesh-node-termination",
         () ->
-            end.shutdown
-                    .getShutdownReason()
-                    .equals(
-                        Optional.of(CoordinatedShutdown.incompatibleConfigurationDetectedReason()))
+            end.isBecauseOf(CoordinatedShutdown.incompatibleConfigurationDetectedReason())
                 ? end.findConflict()
                 : CompletableFuture.completedFuture(Done.getInstance()));
     end.shutdown.addTask(
@@ -126,20 +123,9 @@ public final class NodeTermination {
     return terminated.isDone();
   }
 
-  /** Returns whether the node has terminated completely because its cluster has removed it. */
-  public boolean isRemoved() {
-    return isComplete()
-        && shutdown
-            .getShutdownReason()
-            .equals(Optional.of(CoordinatedShutdown.clusterDowningReason()));
-  }
-
-  /** Returns whether the node has terminated because it could not join its seed nodes in time. */
-  public boolean isJoinUnsuccessful() {
-    return isComplete()
-        && shutdown
-            .getShutdownReason()
-            .equals(Optional.of(CoordinatedShutdown.clusterJoinUnsuccessfulReason()));
+  /** Returns whether the node's shutdown has this reason, such as its removal from the cluster. */
+  public boolean isBecauseOf(CoordinatedShutdown.Reason reason) {
+    return shutdown.getShutdownReason().equals(Optional.of(reason));
   }
 
   /** Returns whether the mesh has refused the node, so that a restart alone will not help. */
@@ -150,7 +136,7 @@ public final class NodeTermination {
   /** Returns why a node is terminating although the mesh did not request it. */
   public String why() {
     Optional<CoordinatedShutdown.Reason> reason = shutdown.getShutdownReason();
-    if (reason.equals(Optional.of(CoordinatedShutdown.clusterDowningReason()))) {
+    if (isBecauseOf(CoordinatedShutdown.clusterDowningReason())) {
       return "its node was removed from the cluster: " + whyRemoved(Cluster.get(system).state());
     }
     if (reason.isPresent() && reason.get() instanceof Refused refused) {

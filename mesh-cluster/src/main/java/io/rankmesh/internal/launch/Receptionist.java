@@ -2,10 +2,11 @@ package io.rankmesh.internal.launch;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.Scheduler;
+import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.internal.settings.MeshProps;
-import io.rankmesh.protocol.ProtocolMessage;
+import akka.japi.function.Function;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.protocol.system.HostReport.ProcsStopped;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
@@ -20,55 +21,33 @@ import java.time.Duration;
  * proc.
  */
 final class Receptionist {
-  /** How long a relay waits for the control plane's reply. A proc retries its join sooner. */
+  /** How long this node waits for the control plane's reply. A proc retries its join sooner. */
   private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
 
   private Receptionist() {}
 
   static Behavior<SystemMessage> create(ActorRef<SystemMessage> controlPlane) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.receiveMessage(
-                message -> {
-                  controlPlane.tell(withRelayedReply(message, context));
-                  return Behaviors.same();
-                }));
+    return Behaviors.receive(
+        (context, message) -> {
+          Scheduler scheduler = context.getSystem().scheduler();
+          if (message instanceof Join join) {
+            relay(controlPlane, join::withReplyTo, join.replyTo(), scheduler);
+          } else if (message instanceof ProcsStopped stopped) {
+            relay(controlPlane, stopped::withReplyTo, stopped.replyTo(), scheduler);
+          } else {
+            controlPlane.tell(message);
+          }
+          return Behaviors.same();
+        });
   }
 
-  private static SystemMessage withRelayedReply(SystemMessage message, ActorContext<?> context) {
-    if (message instanceof Join join) {
-      return join.withReplyTo(
-          context.spawnAnonymous(replyRelay(join.replyTo()), MeshProps.SAME_AS_PARENT).narrow());
-    }
-    return message instanceof ProcsStopped stopped
-        ? stopped.withReplyTo(
-            context
-                .spawnAnonymous(replyRelay(stopped.replyTo()), MeshProps.SAME_AS_PARENT)
-                .narrow())
-        : message;
-  }
-
-  private sealed interface RelayCommand {}
-
-  private record Replied(ProtocolMessage reply) implements RelayCommand {}
-
-  private record Expired() implements RelayCommand {}
-
-  /** Forwards one reply to the proc. */
-  private static Behavior<ProtocolMessage> replyRelay(ActorRef<?> proc) {
-    Behavior<RelayCommand> relay =
-        Behaviors.setup(
-            context -> {
-              context.setReceiveTimeout(REPLY_TIMEOUT, new Expired());
-              return Behaviors.receiveMessage(
-                  message -> {
-                    if (message instanceof Replied replied) {
-                      proc.unsafeUpcast().tell(replied.reply());
-                    }
-                    return Behaviors.stopped();
-                  });
-            });
-    return Behaviors.transformMessages(
-        ProtocolMessage.class, relay, cases -> cases.matchAny(Replied::new));
+  private static <R> void relay(
+      ActorRef<SystemMessage> controlPlane,
+      Function<ActorRef<R>, SystemMessage> request,
+      ActorRef<R> proc,
+      Scheduler scheduler) {
+    var reply =
+        Background.fromAkka(AskPattern.ask(controlPlane, request, REPLY_TIMEOUT, scheduler));
+    var unused = reply.thenAccept(proc::tell); // after a timeout, the proc has retried
   }
 }

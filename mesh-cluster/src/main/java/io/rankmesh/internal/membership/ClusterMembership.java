@@ -4,7 +4,8 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.Cluster;
-import akka.cluster.ClusterEvent;
+import akka.cluster.ClusterEvent.MemberEvent;
+import akka.cluster.ClusterEvent.ReachabilityEvent;
 import akka.cluster.MemberStatus;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.controlplane.Membership;
@@ -22,15 +23,11 @@ public record ClusterMembership(ActorSystem<?> system, Cluster cluster) implemen
 
   @Override
   public void subscribe(ActorRef<MembershipEvent> subscriber, Set<ClusterNode> storedHosts) {
-    ActorRef<MembershipFeed.Command> feed =
+    String name = "mesh-membership-" + UUID.randomUUID();
+    var feed =
         system.systemActorOf(
-            MembershipFeed.create(subscriber, storedHosts),
-            "mesh-membership-" + UUID.randomUUID(),
-            MeshProps.DEFAULT);
-    cluster.subscribe(
-        Adapter.toClassic(feed),
-        ClusterEvent.MemberEvent.class,
-        ClusterEvent.ReachabilityEvent.class);
+            MembershipFeed.create(subscriber, storedHosts), name, MeshProps.DEFAULT);
+    cluster.subscribe(Adapter.toClassic(feed), MemberEvent.class, ReachabilityEvent.class);
   }
 
   @Override

@@ -11,6 +11,7 @@ import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.settings.MeshProps;
+import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.util.List;
@@ -80,9 +81,6 @@ public final class ContactList {
   }
 
   private static void send(ActorSystem<?> system, String node, GetContacts request) {
-    system
-        .classicSystem()
-        .actorSelection(node + "/system/" + NAME)
-        .tell(request, akka.actor.ActorRef.noSender());
+    new TypedSelection<GetContacts>(system, node + "/system/" + NAME).tell(request);
   }
 }

@@ -2,12 +2,11 @@ package io.rankmesh.internal.membership;
 
 import akka.Done;
 import akka.actor.typed.ActorSystem;
-import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.internal.discovery.DiscoverySettings;
+import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.time.Duration;
 import java.util.List;
@@ -15,35 +14,36 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
-import java.util.stream.StreamSupport;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The nodes of the control plane, as this node sees them. Logs when a wait for their majority
- * begins, becomes abnormal, and ends.
+ * The nodes of the control plane, as this node sees them. Warns of an abnormal wait for their
+ * majority, and logs its end.
  */
 public final class ControlPlaneMembers {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneMembers.class);
   private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
 
   /**
-   * The number of warning intervals after which a wait for a majority is logged as a warning.
-   * Shorter waits are normal while nodes start or stop in turn.
+   * The number of warning intervals after which a wait for a majority is logged, although no node
+   * is unreachable. Shorter waits are normal while nodes start or stop in turn.
    */
   private static final int PATIENCE = 6;
 
+  private static final String NO_MAJORITY =
+      "waiting until a majority of the control plane nodes is up and can write to disk";
+
   private final Cluster cluster;
   private final Duration interval;
-  private final int nodes;
+
   private final CompletableFuture<Done> caughtUp = new CompletableFuture<>();
   private volatile String logged = "";
 
   public ControlPlaneMembers(ActorSystem<?> system, Duration interval) {
     this.cluster = Cluster.get(system);
     this.interval = interval;
-    this.nodes = DiscoverySettings.nodes(system.settings().config());
   }
 
   /**
@@ -51,10 +51,10 @@ public final class ControlPlaneMembers {
    * store.
    */
   public List<ClusterNode> admitted() {
-    return controlPlane().stream()
-        .filter(member -> !member.status().equals(MemberStatus.joining()))
-        .filter(member -> !member.status().equals(MemberStatus.weaklyUp()))
-        .map(ControlPlaneMembers::node)
+    Set<MemberStatus> joining = Set.of(MemberStatus.joining(), MemberStatus.weaklyUp());
+    return controlPlane()
+        .filter(it -> !joining.contains(it.status()))
+        .map(ClusterState::node)
         .toList();
   }
 
@@ -68,26 +68,15 @@ public final class ControlPlaneMembers {
     return caughtUp.minimalCompletionStage();
   }
 
-  public boolean isCaughtUp() {
-    return caughtUp.isDone();
-  }
-
   public ClusterNode self() {
-    return node(cluster.selfMember());
-  }
-
-  private static ClusterNode node(Member member) {
-    return new ClusterNode(member.address().toString(), member.uniqueAddress().longUid());
+    return ClusterState.node(cluster.selfMember());
   }
 
   /** Returns whether another node of the control plane exists and is reachable. */
   public boolean hasOthers() {
     Set<Member> unreachable = cluster.state().getUnreachable();
-    return controlPlane().stream()
-        .anyMatch(
-            member ->
-                !unreachable.contains(member)
-                    && !member.uniqueAddress().equals(cluster.selfMember().uniqueAddress()));
+    return controlPlane()
+        .anyMatch(it -> !unreachable.contains(it) && !it.equals(cluster.selfMember()));
   }
 
   /**
@@ -98,34 +87,20 @@ public final class ControlPlaneMembers {
    * @param obstacle why a majority of replies does not suffice
    */
   public void missed(Duration waited, Optional<String> obstacle) {
-    if (waited.compareTo(interval) < 0
+    boolean isNormal =
+        obstacle.isEmpty() && controlPlane().noneMatch(cluster.state().getUnreachable()::contains);
+    if (waited.compareTo(isNormal ? interval.multipliedBy(PATIENCE) : interval) < 0
         || cluster.isTerminated()
-        || cluster.selfMember().status().equals(MemberStatus.down())) {
+        || cluster.selfMember().status().equals(MemberStatus.down())
+        || logged.equals(obstacle.orElse(NO_MAJORITY))) {
       return;
     }
-    Set<Member> unreachable = cluster.state().getUnreachable();
-    List<Member> all = controlPlane();
-    String wait =
-        obstacle.orElseGet(
-            () ->
-                "waiting until a majority of the control plane nodes is up and can write to disk; needed: %s; members: %s; unreachable: %s"
-                    .formatted(
-                        DiscoverySettings.majority(nodes),
-                        all.stream().map(ControlPlaneMembers::text).toList(),
-                        all.stream()
-                            .filter(unreachable::contains)
-                            .map(ControlPlaneMembers::text)
-                            .toList()));
-    boolean isNormal =
-        obstacle.isEmpty()
-            && unreachable.isEmpty()
-            && waited.compareTo(interval.multipliedBy(PATIENCE)) < 0;
-    String entry = obstacle.orElse(isNormal ? "normal" : "abnormal");
-    if (!entry.equals(logged)) {
-      logged = entry;
-      Consumer<String> log = isNormal ? LOG::info : LOG::warn;
-      log.accept("system: " + wait);
-    }
+    logged = obstacle.orElse(NO_MAJORITY);
+    LOG.warn(
+        "system: {}; members: {}; unreachable: {}",
+        logged,
+        controlPlane().map(member -> member.address() + " " + member.status()).toList(),
+        ClusterState.unreachable(cluster.state()));
   }
 
   /** Records that no write is waiting for a majority. */
@@ -136,14 +111,7 @@ public final class ControlPlaneMembers {
     }
   }
 
-  private List<Member> controlPlane() {
-    CurrentClusterState state = cluster.state();
-    return StreamSupport.stream(state.getMembers().spliterator(), false)
-        .filter(member -> member.hasRole(MeshRoles.SYSTEM))
-        .toList();
-  }
-
-  private static String text(Member member) {
-    return member.address() + " " + member.status();
+  private Stream<Member> controlPlane() {
+    return ClusterState.members(cluster.state()).filter(it -> it.hasRole(MeshRoles.SYSTEM));
   }
 }

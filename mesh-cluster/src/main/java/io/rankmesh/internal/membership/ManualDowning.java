@@ -5,20 +5,17 @@ import static io.rankmesh.internal.downing.ClusterState.members;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Adapter;
-import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import io.rankmesh.MeshException;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.discovery.SeedDiagnosis;
 import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.settings.MeshProps;
+import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.time.Duration;
@@ -26,12 +23,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Downs unreachable members that the operator declares stopped, and releases their leases. Runs on
  * every node, because the control plane may be among them.
  */
 public final class ManualDowning {
+  private static final Logger LOG = LoggerFactory.getLogger(ManualDowning.class);
   private static final String NAME = "mesh-manual-downing";
 
   /**
@@ -57,9 +57,9 @@ public final class ManualDowning {
 
   public static void start(ActorSystem<?> system) {
     Behavior<Down> behavior =
-        Behaviors.receive(
-            (context, down) -> {
-              onDown(context, down);
+        Behaviors.receiveMessage(
+            down -> {
+              onDown(system, down);
               return Behaviors.same();
             });
     system.systemActorOf(behavior, NAME, MeshProps.AGENT);
@@ -69,8 +69,8 @@ public final class ManualDowning {
    * Downs the nodes, or forwards the request to the active control plane node if one of them is not
    * a member. Only that node knows the removed hosts whose leases have not expired.
    */
-  private static void onDown(ActorContext<?> context, Down down) {
-    Cluster cluster = Cluster.get(context.getSystem());
+  private static void onDown(ActorSystem<?> system, Down down) {
+    Cluster cluster = Cluster.get(system);
     CurrentClusterState state = cluster.state();
     Optional<Member> controlPlane =
         members(state)
@@ -80,18 +80,13 @@ public final class ManualDowning {
             .filter(member -> !member.address().equals(cluster.selfAddress()));
     if (controlPlane.isPresent()
         && down.nodes().stream().anyMatch(node -> member(state, node).isEmpty())) {
-      context
-          .getSystem()
-          .classicSystem()
-          .actorSelection(controlPlane.get().address() + "/system/" + NAME)
-          .tell(down, akka.actor.ActorRef.noSender());
+      new TypedSelection<Down>(system, controlPlane.get().address() + "/system/" + NAME).tell(down);
     } else {
-      down.replyTo().tell(down(context, down.nodes()));
+      down.replyTo().tell(down(system, down.nodes()));
     }
   }
 
-  private static Reply down(ActorContext<?> context, List<String> nodes) {
-    ActorSystem<?> system = context.getSystem();
+  private static Reply down(ActorSystem<?> system, List<String> nodes) {
     Cluster cluster = Cluster.get(system);
     CurrentClusterState state = cluster.state();
     List<Member> stopped = new ArrayList<>();
@@ -108,8 +103,7 @@ public final class ManualDowning {
       member.filter(state.getUnreachable()::contains).ifPresent(stopped::add);
       exited.addAll(awaited);
     }
-    context.setLoggerName(ManualDowning.class);
-    context.getLog().warn("downing {} at the operator's request", String.join(", ", nodes));
+    LOG.warn("downing {} at the operator's request", String.join(", ", nodes));
     stopped.forEach(member -> exited.add(ClusterState.node(member)));
     exited.forEach(node -> Leases.get(system).reportExit(node, List.of()));
     stopped.forEach(member -> cluster.down(member.address()));
@@ -134,14 +128,8 @@ public final class ManualDowning {
       ActorSystem<?> system, List<String> contacts, List<String> nodes, Duration timeout) {
     List<String> paths = contacts.stream().map(contact -> contact + "/system/" + NAME).toList();
     return SeedDiagnosis.firstToRespond(system, paths, timeout)
-        .thenCompose(
-            member ->
-                Background.fromAkka(
-                    AskPattern.<Down, Reply>ask(
-                        Adapter.toTyped(member),
-                        replyTo -> new Down(nodes, replyTo),
-                        timeout,
-                        system.scheduler())))
+        .thenApply(actor -> new TypedSelection<Down>(system, actor.path().toString()))
+        .thenCompose(member -> member.<Reply>ask(replyTo -> new Down(nodes, replyTo), timeout))
         .exceptionallyCompose(silent -> noReply(system, contacts))
         .thenApply(ManualDowning::result);
   }

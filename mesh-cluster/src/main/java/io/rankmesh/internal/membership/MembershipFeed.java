@@ -14,6 +14,7 @@ import akka.cluster.ClusterEvent;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
+import com.typesafe.config.Config;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.internal.controlplane.MembershipEvent;
@@ -34,6 +35,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import scala.jdk.javaapi.DurationConverters;
 
 /**
@@ -42,11 +45,13 @@ import scala.jdk.javaapi.DurationConverters;
  * its exit is confirmed (docs/adr/0008).
  */
 final class MembershipFeed {
+  private static final Logger LOG = LoggerFactory.getLogger(MembershipFeed.class);
   private static final Duration INTERVAL = Duration.ofMillis(50);
 
   private final ActorContext<Command> context;
   private final Timers<Command> timers;
   private final ActorRef<MembershipEvent> subscriber;
+  private final Cluster cluster;
   private final Leases leases;
   private final LeaseSettings settings;
 
@@ -75,14 +80,13 @@ final class MembershipFeed {
 
   private MembershipFeed(
       ActorContext<Command> context, Timers<Command> timers, ActorRef<MembershipEvent> subscriber) {
-    context.setLoggerName(MembershipFeed.class);
+
     this.context = context;
     this.timers = timers;
     this.subscriber = subscriber;
     this.leases = Leases.get(context.getSystem());
-    this.margin =
-        DurationConverters.toJava(
-            Cluster.get(context.getSystem()).downingProvider().downRemovalMargin());
+    this.cluster = Cluster.get(context.getSystem());
+    this.margin = DurationConverters.toJava(cluster.downingProvider().downRemovalMargin());
     this.settings = LeaseSettings.from(context.getSystem().settings().config());
   }
 
@@ -136,7 +140,7 @@ final class MembershipFeed {
   }
 
   private Behavior<Command> onMember(Member member) {
-    if (Cluster.get(context.getSystem()).isTerminated()) {
+    if (cluster.isTerminated()) {
       return Behaviors.same(); // a node that exits sees all members as removed
     }
     ClusterNode node = node(member);
@@ -209,16 +213,13 @@ final class MembershipFeed {
   }
 
   private void logWait(ClusterNode host, Duration left) {
-    String self = Cluster.get(context.getSystem()).selfAddress().toString();
-    context
-        .getLog()
-        .warn(
-            "system: waiting for up to {} s for the lease of the host {}, which may still be running"
-                + " its ranks. If it has stopped, run `{}`",
-            left.toSeconds(),
-            host.address(),
-            MeshCommands.of(context.getSystem().settings().config(), self)
-                .line("down", host.address()));
+    Config config = context.getSystem().settings().config();
+    MeshCommands commands = MeshCommands.of(config, cluster.selfAddress().toString());
+    LOG.warn(
+        "system: waiting for up to {} s for the lease of the host {}, which may still be running its ranks. If it has stopped, run `{}`",
+        left.toSeconds(),
+        host.address(),
+        commands.line("down", host.address()));
   }
 
   private Behavior<Command> onCheck() {

@@ -203,10 +203,8 @@ public final class Backups {
               + " does not have the state of a mesh; name a file of `mesh backup`, or the directory that a node had as --store");
     }
     try {
-      return DiskStore.load(system, root, StoreDirectory.read(root, DiskStore.BUCKETS, version))
-          .stream()
-          .map(Bucket.class::cast)
-          .toList();
+      Map<String, byte[]> files = StoreDirectory.read(root, DiskStore.BUCKETS, version);
+      return DiskStore.buckets(DiskStore.load(system, root, files));
     } catch (MeshException e) {
       throw new MeshException(source + " can't be restored: " + e.getMessage());
     }

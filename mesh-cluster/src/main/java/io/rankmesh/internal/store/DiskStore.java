@@ -33,7 +33,7 @@ import scala.util.Try;
  * <p>While the disk can't be written, this node acknowledges no replicated write. It writes the
  * missing values when the disk works again.
  */
-public final class DiskStore {
+final class DiskStore {
   private static final String ID = "store-id";
   private static final String TERM = "mesh-term";
   private static final String BUCKET = "mesh-worlds-";
@@ -42,8 +42,7 @@ public final class DiskStore {
       IntStream.range(0, Replica.BUCKETS).mapToObj(i -> BUCKET + i).toList();
 
   /** The names of all files that hold {@link StoredData}. */
-  public static final List<String> FILES =
-      Stream.concat(BUCKETS.stream(), Stream.of(ID, TERM)).toList();
+  static final List<String> FILES = Stream.concat(BUCKETS.stream(), Stream.of(ID, TERM)).toList();
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskStore.class);
 
@@ -113,13 +112,23 @@ public final class DiskStore {
   /**
    * Deserializes the files of a store directory.
    *
-   * @throws MeshException if a file can't be read
+   * @throws MeshException if a file can't be read, or the files belong to different meshes
    */
   static List<StoredData> load(ActorSystem<?> system, Path directory, Map<String, byte[]> values) {
     Serialization serialization = SerializationExtension.get(system);
-    return values.entrySet().stream()
-        .map(file -> read(serialization, directory.resolve(file.getKey()), file.getValue()))
-        .toList();
+    List<StoredData> loaded = new ArrayList<>();
+    values.forEach(
+        (name, bytes) -> loaded.add(read(serialization, directory.resolve(name), bytes)));
+    List<String> meshes = buckets(loaded).stream().map(Bucket::mesh).distinct().toList();
+    if (meshes.size() > 1) {
+      throw StoreDirectory.refusal(
+          directory, "has files of the meshes " + meshes, "move the directory away");
+    }
+    return loaded;
+  }
+
+  static List<Bucket> buckets(List<StoredData> files) {
+    return files.stream().filter(Bucket.class::isInstance).map(Bucket.class::cast).toList();
   }
 
   private static StoredData read(Serialization serialization, Path file, byte[] bytes) {

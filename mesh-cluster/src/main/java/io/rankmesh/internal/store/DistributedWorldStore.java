@@ -70,15 +70,10 @@ public final class DistributedWorldStore implements WorldStore {
       throw new MeshException(
           "store %s %s".formatted(directory.orElseThrow().path(), refusal.get()));
     }
-    stored.stream()
-        .filter(Bucket.class::isInstance)
-        .map(Bucket.class::cast)
-        .forEach(listener::onBucket);
+    DiskStore.buckets(stored).forEach(listener::onBucket);
+    var setup = new ReplicaActor.Setup(settings, members, listener, directory, stored);
     this.replica =
-        system.systemActorOf(
-            ReplicaActor.create(settings, members, listener, directory, stored),
-            ReplicaActor.NAME,
-            ReplicaActor.PROPS);
+        system.systemActorOf(ReplicaActor.create(setup), ReplicaActor.NAME, ReplicaActor.PROPS);
   }
 
   @Override

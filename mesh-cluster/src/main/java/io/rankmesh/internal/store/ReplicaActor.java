@@ -6,6 +6,7 @@ import akka.actor.typed.Props;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.internal.controlplane.WorldStore.StoredState;
 import io.rankmesh.internal.controlplane.WorldStore.Superseded;
 import io.rankmesh.internal.link.LinkTransport;
@@ -73,42 +74,40 @@ final class ReplicaActor implements Replica.Context {
 
   private record Tick() implements Command {}
 
-  private ReplicaActor(
-      ActorContext<Command> context,
+  /**
+   * What the actor starts with.
+   *
+   * @param directory empty if the store is only in memory
+   * @param stored the contents of that directory
+   */
+  record Setup(
       StoreSettings settings,
       ControlPlaneMembers members,
       DistributedWorldStore.Listener listener,
       Optional<StoreDirectory> directory,
-      List<StoredData> stored) {
+      List<StoredData> stored) {}
+
+  private ReplicaActor(ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup) {
+    StoreSettings settings = setup.settings;
     this.context = context;
-    this.members = members;
-    this.listener = listener;
+    this.members = setup.members;
+    this.listener = setup.listener;
     this.disk =
-        directory.map(
+        setup.directory.map(
             files ->
                 context.spawn(DiskStore.create(files, settings.warningInterval()), "disk", PROPS));
-    this.place = directory.map(files -> files.path().toString()).orElse("in memory");
+    this.place = setup.directory.map(files -> files.path().toString()).orElse("in memory");
     this.transport = LinkTransport.get(context.getSystem());
     var own = new Replica.Settings(settings.nodes(), disk.isPresent(), settings.admitsStandbys());
-    this.replica = new Replica(members.self(), stored, own, this);
+    this.replica = new Replica(members.self(), setup.stored, own, this);
+    timers.startTimerWithFixedDelay(new Tick(), settings.retryInterval());
   }
 
-  static Behavior<Command> create(
-      StoreSettings settings,
-      ControlPlaneMembers members,
-      DistributedWorldStore.Listener listener,
-      Optional<StoreDirectory> directory,
-      List<StoredData> stored) {
+  static Behavior<Command> create(Setup setup) {
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
-                Behaviors.withTimers(
-                    timers -> {
-                      timers.startTimerWithFixedDelay(new Tick(), settings.retryInterval());
-                      return new ReplicaActor(
-                              context, settings, members, listener, directory, stored)
-                          .running();
-                    }));
+                Behaviors.withTimers(timers -> new ReplicaActor(context, timers, setup).running()));
     return MessageAdapters.around(
         behavior, cases -> cases.match(ReplicaMessage.class, Received::new));
   }

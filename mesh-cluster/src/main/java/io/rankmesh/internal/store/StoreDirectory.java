@@ -117,18 +117,6 @@ public final class StoreDirectory implements AutoCloseable {
     return Files.exists(directory.resolve(COMPLETE));
   }
 
-  /**
-   * Deletes the named files and the marker file of a store. No process may be using the directory.
-   *
-   * @throws IOException if a file can't be deleted
-   */
-  public static void clear(Path directory, List<String> names) throws IOException {
-    Files.deleteIfExists(directory.resolve(COMPLETE));
-    for (String name : names) {
-      Files.deleteIfExists(directory.resolve(name));
-    }
-  }
-
   private static Closeable lock(Path directory) throws IOException {
     PrivateDirectory.create(directory);
     return PrivateDirectory.lock(directory)

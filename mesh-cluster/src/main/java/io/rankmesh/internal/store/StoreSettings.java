@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * @param directory where this node stores its data on the disk; empty if only in memory
  * @param retryInterval interval at which unanswered requests to other nodes are repeated
- * @param warningInterval interval between warnings while there is no majority
+ * @param warningInterval time before the warning that there is no majority
  * @param endedKept how long the record of a stopped world is kept
  * @param nodes the number of control plane nodes
  * @param admitsStandbys whether the cluster may have more than {@code nodes} control plane nodes,

@@ -38,9 +38,7 @@ class PartitionDecisionTest {
   @DisplayName(
       "SY-3: lost nodes are determined from the observations, those of the control plane first")
   void lostNodesAreDeterminedFromObservations(String what, String losses, String lost) {
-    PartitionDecision sides = decide(THREE, HOSTS, losses(losses));
-
-    assertThat(new TreeSet<>(sides.lost())).as(what).isEqualTo(words(lost));
+    assertThat(lost(THREE, HOSTS, losses(losses))).as(what).isEqualTo(words(lost));
   }
 
   @Test
@@ -51,14 +49,13 @@ class PartitionDecisionTest {
     Set<String> hosts = Set.of("a", "b");
 
     for (List<Unreachable> seen : List.of(here, there)) {
-      PartitionDecision sides = decide(THREE, hosts, seen);
-      assertThat(sides.together()).containsExactlyInAnyOrder("s2", "s3", "b");
+      assertThat(lost(THREE, hosts, seen)).containsExactly("a", "s1");
     }
   }
 
   @Test
-  @DisplayName("SY-3: the remaining nodes can reach each other, and all other nodes are lost")
-  void noNodeIsOnBothSides() {
+  @DisplayName("SY-3: the remaining nodes can reach each other")
+  void noBrokenLinkRemains() {
     for (long seed = 0; seed < 3_000; seed++) {
       Random random = new Random(seed);
       List<String> all = List.of("s1", "s2", "s3", "s4", "s5", "a", "b", "c", "d", "e");
@@ -67,32 +64,30 @@ class PartitionDecisionTest {
         losses.add(new Unreachable(all.get(random.nextInt(10)), all.get(random.nextInt(10))));
       }
       losses.removeIf(loss -> loss.observer().equals(loss.subject()));
-      PartitionDecision sides =
-          decide(Set.copyOf(all.subList(0, 5)), Set.copyOf(all.subList(5, 10)), losses);
+      Set<String> lost =
+          lost(Set.copyOf(all.subList(0, 5)), Set.copyOf(all.subList(5, 10)), losses);
 
       assertThat(losses)
           .as("seed %d", seed)
-          .noneMatch(
-              l ->
-                  sides.together().contains(l.observer())
-                      && sides.together().contains(l.subject()));
-      assertThat(sides.together().size() + sides.lost().size()).as("seed %d", seed).isEqualTo(10);
+          .allMatch(it -> lost.contains(it.observer()) || lost.contains(it.subject()));
     }
   }
 
   @Test
-  @DisplayName("SY-3: among many voters, the one that the others have lost is left out")
-  void manyVoters() {
-    Set<String> voters = words("a b c d e f g h i j k");
+  @DisplayName(
+      "SY-3: among many control plane nodes, the one that the others have lost is left out")
+  void manyControlPlaneNodes() {
+    Set<String> nodes = words("a b c d e f g h i j k");
 
-    assertThat(decide(voters, Set.of(), losses("b>a c>a")).lost()).containsExactly("a");
+    assertThat(lost(nodes, Set.of(), losses("b>a c>a"))).containsExactly("a");
   }
 
-  private static PartitionDecision decide(
+  private static Set<String> lost(
       Set<String> controlPlane, Set<String> others, List<Unreachable> losses) {
     Set<String> all = new TreeSet<>(controlPlane);
     all.addAll(others);
-    return PartitionDecision.of(all, controlPlane, 1, losses);
+    all.removeAll(PartitionDecision.together(all, controlPlane, 1, losses));
+    return all;
   }
 
   static List<Unreachable> losses(String text) {

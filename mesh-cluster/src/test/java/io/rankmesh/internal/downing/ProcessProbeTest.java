@@ -2,6 +2,7 @@ package io.rankmesh.internal.downing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.Address;
 import io.rankmesh.internal.downing.ProcessProbe.Result;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
@@ -40,7 +41,8 @@ class ProcessProbeTest {
   void aRefusalAlone() throws IOException {
     try (Socket process = new Socket()) {
       process.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      ProcessProbe probe = new ProcessProbe("127.0.0.1", process.getLocalPort());
+      ProcessProbe probe =
+          ProcessProbe.of(new Address("akka", "mesh", "127.0.0.1", process.getLocalPort()));
 
       Waiting.until("the refusal", () -> probe.ask() == Result.REFUSED);
 
@@ -78,6 +80,6 @@ class ProcessProbeTest {
   }
 
   private static ProcessProbe probe(ServerSocket process) {
-    return new ProcessProbe("127.0.0.1", process.getLocalPort());
+    return ProcessProbe.of(new Address("akka", "mesh", "127.0.0.1", process.getLocalPort()));
   }
 }

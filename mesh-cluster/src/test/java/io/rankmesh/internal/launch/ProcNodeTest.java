@@ -58,7 +58,7 @@ class ProcNodeTest {
         assertThat(proc.classicSystem().dispatchers().hasDispatcher("shop.dispatcher")).isTrue();
         assertThat(config.hasPath("akka.coordinated-shutdown.phases.flush")).isTrue();
         assertThat(config.getBoolean("akka.coordinated-shutdown.terminate-actor-system")).isTrue();
-        assertThat(proc.hasExtension(TlsTermination.getInstance())).isTrue();
+        assertThat(proc.hasExtension(ArteryTermination.getInstance())).isTrue();
       } finally {
         stop(proc);
       }

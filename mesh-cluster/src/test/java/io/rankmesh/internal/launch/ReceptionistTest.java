@@ -61,12 +61,11 @@ class ReceptionistTest {
     SystemMessage.Join forwarded =
         controlPlane.expectMessageClass(SystemMessage.Join.class, Waiting.LIMIT);
     assertThat(forwarded.withReplyTo(proc.ref())).isEqualTo(join);
-    assertThat(forwarded.replyTo().path().parent()).isEqualTo(receptionist.path());
+    assertThat(forwarded.replyTo()).isNotEqualTo(proc.ref());
 
     JoinReply answer = new JoinReply.Joined(id, new Epoch(1));
     forwarded.replyTo().tell(answer);
     proc.expectMessage(Waiting.LIMIT, answer);
-    kit.<JoinReply>createTestProbe().expectTerminated(forwarded.replyTo(), Waiting.LIMIT);
   }
 
   @Test
@@ -80,7 +79,7 @@ class ReceptionistTest {
     HostReport.ProcsStopped forwarded =
         controlPlane.expectMessageClass(HostReport.ProcsStopped.class, Waiting.LIMIT);
     assertThat(forwarded.withReplyTo(proc.ref())).isEqualTo(stopped);
-    assertThat(forwarded.replyTo().path().parent()).isEqualTo(receptionist.path());
+    assertThat(forwarded.replyTo()).isNotEqualTo(proc.ref());
 
     forwarded.replyTo().tell(new Ack());
     proc.expectMessage(Waiting.LIMIT, new Ack());

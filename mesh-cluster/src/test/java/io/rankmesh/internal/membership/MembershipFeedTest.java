@@ -43,7 +43,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.event.Level;
 
@@ -193,22 +192,20 @@ class MembershipFeedTest {
         () -> cluster.isTerminated() || cluster.selfMember().status() == MemberStatus.down());
   }
 
-  @ParameterizedTest
-  @CsvSource({"1, INFO", "6, WARN"})
-  void onlyALongWaitForAMajorityIsLogged(int intervals, Level level) {
+  @Test
+  void onlyALongWaitForAMajorityIsLogged() {
     ActorSystem<Void> node = node(MeshRoles.SYSTEM, "");
     ControlPlaneMembers members = new ControlPlaneMembers(node, Duration.ofDays(1));
 
-    members.missed(
-        Duration.ofSeconds(1), Optional.empty()); // a message would suppress the next one
+    members.missed(Duration.ofDays(5), Optional.empty()); // a message would suppress the next one
 
     LoggingTestKit.messageContains("waiting until a majority")
-        .withLogLevel(level)
+        .withLogLevel(Level.WARN)
         .withCheckExcess(false)
         .expect(
             node,
             () -> {
-              members.missed(Duration.ofDays(intervals), Optional.empty());
+              members.missed(Duration.ofDays(6), Optional.empty());
               return members;
             });
   }

@@ -55,6 +55,18 @@ class DiskStoreTest {
   }
 
   @Test
+  @DisplayName("SA-19: a node does not start with the files of two meshes")
+  void aMixOfMeshesIsRefused() {
+    try (StoreDirectory directory = StoreDirectory.open(path, DiskStore.FILES, VERSION)) {
+      store(directory, bucket("one", 0), bucket("other", 1));
+
+      assertThatThrownBy(() -> DiskStore.load(KIT.system(), path, directory.values()))
+          .isInstanceOf(MeshException.class)
+          .hasMessageContainingAll(path.toString(), "one", "other");
+    }
+  }
+
+  @Test
   @DisplayName("SA-19: a node does not start with a file that it can't read")
   void anUnreadableFileIsRefused() {
     try (StoreDirectory directory = StoreDirectory.open(path, DiskStore.FILES, VERSION)) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("faults")
-class TlsTerminationTest {
+class ArteryTerminationTest {
   /** Enough to meet Artery's race in nearly every run. */
   private static final int CLIENTS = 80;
 

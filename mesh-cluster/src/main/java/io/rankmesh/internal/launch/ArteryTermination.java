@@ -1,6 +1,8 @@
 package io.rankmesh.internal.launch;
 
+import akka.Done;
 import akka.actor.ActorRef;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.PoisonPill;
 import akka.actor.typed.ActorSystem;
@@ -9,19 +11,23 @@ import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.event.EventStream;
+import akka.event.Logging;
 import com.typesafe.config.Config;
 import io.rankmesh.internal.settings.MeshProps;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * Closes the TLS connections that keep an ActorSystem from terminating.
+ * Lets Artery terminate quietly, and at all. Only the mesh's own ActorSystems load this extension.
  *
- * <p>At shutdown, Artery 2.8 aborts its streams and waits for them. If the inbound control stream
- * stops first, an outbound one completes normally instead. TLS ignores that completion, so Artery
- * waits forever. This happens in about one of twenty shutdowns.
+ * <p>At shutdown, Artery 2.8 aborts its streams and warns of each, so Akka's log is then limited to
+ * errors, unless it is a debug log. Artery also waits for the streams. If the inbound control
+ * stream stops first, an outbound one completes normally instead. TLS ignores that completion, so
+ * Artery would wait forever in about one of twenty shutdowns.
  */
-public final class TlsTermination extends ExtensionId<Extension> {
-  private static final TlsTermination INSTANCE = new TlsTermination();
+public final class ArteryTermination extends ExtensionId<Extension> {
+  private static final ArteryTermination INSTANCE = new ArteryTermination();
   private static final String CONNECTIONS = "/system/Materializers/*/TLS-for-remote-*";
   private static final Duration MARGIN = Duration.ofMillis(200);
 
@@ -30,10 +36,10 @@ public final class TlsTermination extends ExtensionId<Extension> {
     OVERDUE
   }
 
-  private TlsTermination() {}
+  private ArteryTermination() {}
 
   /** Called by Akka. */
-  public static TlsTermination getInstance() {
+  public static ArteryTermination getInstance() {
     return INSTANCE;
   }
 
@@ -47,7 +53,20 @@ public final class TlsTermination extends ExtensionId<Extension> {
           "mesh-tls-termination",
           MeshProps.DEFAULT);
     }
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
+            "mesh-quiet-termination",
+            () -> quiet(system));
     return new Extension() {};
+  }
+
+  private static CompletableFuture<Done> quiet(ActorSystem<?> system) {
+    EventStream log = system.classicSystem().eventStream();
+    if (log.logLevel() < Logging.DebugLevel()) {
+      log.setLogLevel(Math.min(log.logLevel(), Logging.ErrorLevel()));
+    }
+    return CompletableFuture.completedFuture(Done.getInstance());
   }
 
   /**
