@@ -427,6 +427,16 @@ public final class Mesh implements Extension, AutoCloseable {
   }
 
   /**
+   * Completes when this node can do its part in the mesh: a host can then take ranks, and a control
+   * plane node has the mesh's state. While a member is unreachable, a host gets there before Akka
+   * reports it as up. Completes at once outside a cluster.
+   */
+  public CompletableFuture<Done> whenUp() {
+    return Callbacks.forCaller(
+        node.map(MeshNode::whenUp).orElse(CompletableFuture.completedFuture(Done.getInstance())));
+  }
+
+  /**
    * Returns the ActorSystem through which this object uses the mesh, for example to run streams.
    * {@link #close} terminates a system that {@link #connect} has started.
    */

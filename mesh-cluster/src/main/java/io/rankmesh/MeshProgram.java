@@ -11,7 +11,6 @@ import com.typesafe.config.Config;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.ClusterEntry;
 import io.rankmesh.internal.launch.Halt;
-import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.launch.NodeTermination;
 import io.rankmesh.internal.subprocess.ParentWatch;
 import io.rankmesh.internal.time.AwakeClock;
@@ -119,7 +118,7 @@ public final class MeshProgram {
     NodeTermination termination = NodeTermination.of(system, NodeTermination.phaseTimeout(system));
     Mesh mesh = mesh(system, parts.andThen(started -> join(name, system, entry, termination)));
     warnIfInit(name, config);
-    CompletableFuture<Done> up = MeshNode.get(system).whenUp();
+    CompletableFuture<Done> up = mesh.whenUp();
     long pid = ProcessHandle.current().pid();
     up.thenRun(() -> System.out.println(name + " is up at " + mesh.address() + ", pid " + pid));
     mesh.whenTerminated().thenRun(system::terminate);

@@ -23,7 +23,6 @@ import io.rankmesh.cli.client.RestartProgress;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.NodeOptions;
 import io.rankmesh.internal.concurrent.Background;
-import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.view.Words;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
@@ -106,7 +105,7 @@ public final class HostCommand extends NodeCommand {
 
   @Override
   void onStarted(ActorSystem<?> system) {
-    readyPort.ifPresent(port -> MeshNode.get(system).whenUp().thenRun(() -> listen(system, port)));
+    readyPort.ifPresent(port -> Mesh.get(system).whenUp().thenRun(() -> listen(system, port)));
   }
 
   private static void listen(ActorSystem<?> system, int port) {

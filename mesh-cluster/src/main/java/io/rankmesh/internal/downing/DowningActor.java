@@ -19,7 +19,6 @@ import akka.event.LoggingAdapter;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import com.typesafe.config.Config;
 import io.rankmesh.admin.MeshCommands;
-import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.downing.DowningStrategy.Wait;
 import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
 import io.rankmesh.internal.time.AwakeClock;
@@ -31,8 +30,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -65,6 +66,7 @@ final class DowningActor extends AbstractActorWithTimers {
   private final Map<String, ProcessProbe> probes = new HashMap<>();
   private final Set<String> downed = new HashSet<>();
   private final DowningStrategy strategy;
+  private final Supplier<CompletableFuture<List<String>>> seeds;
   private Set<String> missing = Set.of();
   private Wait waitsFor = Wait.NOTHING;
   private Wait logged = Wait.NOTHING;
@@ -82,8 +84,12 @@ final class DowningActor extends AbstractActorWithTimers {
    */
   record OtherMesh(String address) implements ProtocolMessage {}
 
-  /** Creates the actor, which downs a node that has been unreachable for {@code stableAfter}. */
-  DowningActor(Duration stableAfter) {
+  /**
+   * @param stableAfter how long a node must be unreachable before it is downed
+   * @param seeds looks up the addresses of the control plane nodes
+   */
+  DowningActor(Duration stableAfter, Supplier<CompletableFuture<List<String>>> seeds) {
+    this.seeds = seeds;
     this.strategy = new DowningStrategy(self, stableAfter, settings);
   }
 
@@ -218,14 +224,15 @@ final class DowningActor extends AbstractActorWithTimers {
   }
 
   private String subject(Wait wait) {
-    if (wait == Wait.HOSTS) {
-      return "most hosts, which may still be running their ranks";
-    } else if (wait == Wait.OTHER_MEMBERS) {
-      return "the repair of its links to other nodes";
-    } else if (!ClusterInternals.hasBeenUp(cluster.selfMember())) {
-      return "its admission, which needs all members to be reachable and most control plane nodes";
-    }
-    return "the control plane " + missing.stream().map(ClusterView::address).toList();
+    return switch (wait) {
+      case SILENT_MEMBERS -> "silent nodes, which keep others from joining";
+      case HOSTS -> "most hosts, which may be extending the lease of one that has ranks";
+      case OTHER_MEMBERS -> "the repair of its links to other nodes";
+      default ->
+          missing.isEmpty() && !ClusterInternals.hasBeenUp(cluster.selfMember())
+              ? "its admission, which needs all members to be reachable and most control plane nodes"
+              : "the control plane " + missing.stream().map(ClusterView::address).toList();
+    };
   }
 
   /** The hint has a placeholder, because only the operator knows which nodes have stopped. */
@@ -235,15 +242,19 @@ final class DowningActor extends AbstractActorWithTimers {
     } else if (hasMeshStopped) {
       PROGRESS.info("the mesh has stopped, and its control plane nodes are leaving");
     } else {
-      Duration limit = waitsFor == Wait.ADMISSION ? settings.duration() : settings.outage();
-      String then = waitsFor == Wait.HOSTS ? "removes them" : "exits";
+      Duration limit =
+          switch (waitsFor) {
+            case ADMISSION, SILENT_MEMBERS -> settings.duration();
+            case HOSTS -> settings.outage().plus(settings.duration());
+            default -> settings.outage();
+          };
       String down = MeshCommands.of(config, cluster.selfAddress().toString()).line("down", "NODE");
       String hint =
           " If the unreachable nodes %s have stopped, run `%s`".formatted(unreachable, down);
       log.warning(
-          "this node is waiting for {}. It {} after {} s. Restart lost nodes, with their stores.{}",
+          "this node is waiting for {}. It {} within {} s. Restart lost nodes, with their stores.{}",
           subject(waitsFor),
-          then,
+          waitsFor.endsInExit() ? "exits" : "removes them",
           limit.toSeconds(),
           unreachable.isEmpty() ? "" : hint);
     }
@@ -259,8 +270,7 @@ final class DowningActor extends AbstractActorWithTimers {
     var call = new WaitingNode(cluster.selfAddress().toString());
     Consumer<String> send = node -> system.actorSelection(node + path).tell(call, caller);
     missing.stream().map(ClusterView::address).forEach(send);
-    var listed = DiscoverySettings.from(config).listed(Adapter.toTyped(system));
-    var unused = listed.thenAccept(nodes -> nodes.forEach(send)); // the next call retries
+    var unused = seeds.get().thenAccept(nodes -> nodes.forEach(send)); // the next call retries
   }
 
   /**

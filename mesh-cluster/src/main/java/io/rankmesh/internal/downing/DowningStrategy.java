@@ -12,7 +12,7 @@ import java.util.TreeSet;
 
 /**
  * Decides which members this node downs after a crash or partition (docs/adr/0008). The side with a
- * quorum downs the others. Any other side is in a {@link Wait}, each of which has a deadline.
+ * quorum downs the others. Each {@link Wait} has a deadline.
  */
 final class DowningStrategy {
   private final String self;
@@ -28,7 +28,7 @@ final class DowningStrategy {
   private boolean hadControlPlane;
 
   /** The members that had been up before this node joined. A new cluster has none. */
-  private Optional<Set<String>> older = Optional.empty();
+  private Optional<Set<String>> admittedBefore = Optional.empty();
 
   /**
    * The members when gossip could last converge. Akka promotes and removes members only on
@@ -57,7 +57,7 @@ final class DowningStrategy {
       Set<String> extending,
       int majority) {}
 
-  /** What a node without a quorum waits for. */
+  /** What a node waits for. */
   enum Wait {
     NOTHING,
     /**
@@ -72,11 +72,17 @@ final class DowningStrategy {
      * exits after the tolerated outage.
      */
     OTHER_MEMBERS,
+    /** This control plane node has a quorum, and downs the rest after the tolerated silence. */
+    SILENT_MEMBERS,
     /**
      * This control plane node has lost most hosts, and one of them may be extending its lease. It
      * downs them when the tolerated outage has ended that extension.
      */
-    HOSTS
+    HOSTS;
+
+    boolean endsInExit() {
+      return this == ADMISSION || this == CONTROL_PLANE || this == OTHER_MEMBERS;
+    }
   }
 
   /**
@@ -112,8 +118,8 @@ final class DowningStrategy {
     boolean hasQuorum = converged.hasQuorum(side, seen.exited(), extending, seen.majority());
     quorumSince = since(quorumSince, hasQuorum, nowNs);
 
-    Wait wait = waitsFor(seen, side, reached, nowNs);
-    waitingSince = since(waitingSince, wait != Wait.NOTHING && wait != Wait.HOSTS, nowNs);
+    Wait wait = waitsFor(seen, side, reached);
+    waitingSince = since(waitingSince, wait.endsInExit(), nowNs);
     unadmittedSince = since(unadmittedSince, wait == Wait.ADMISSION, nowNs);
     // A side that is about to down the lost nodes can then admit the control plane nodes again.
     boolean isDowningDue = hasQuorum && side.contains(self) && !lostSince.isEmpty();
@@ -134,7 +140,7 @@ final class DowningStrategy {
    */
   private boolean isInFailedCluster(Observation seen) {
     Set<String> joined = seen.members().names(Members.Node::isControlPlane);
-    return older.orElseThrow().isEmpty()
+    return admittedBefore.orElseThrow().isEmpty()
         && joined.contains(self)
         && joined.size() < seen.majority();
   }
@@ -146,7 +152,7 @@ final class DowningStrategy {
       converged = members;
     }
     lastUnreachable = seen.unreachable();
-    older = older.or(() -> Optional.of(members.admitted()));
+    admittedBefore = admittedBefore.or(() -> Optional.of(members.admitted()));
     if (members.controlPlane().size() >= seen.majority()) {
       lastControlPlane = members.controlPlane();
     }
@@ -164,20 +170,20 @@ final class DowningStrategy {
         : PartitionDecision.together(running, Set.of(), seen.majority(), seen.reports());
   }
 
-  private Wait waitsFor(Observation seen, Set<String> side, Set<String> reached, long nowNs) {
-    Members members = seen.members();
+  private Wait waitsFor(Observation seen, Set<String> side, Set<String> reached) {
     if (!converged.hasControlPlane(reached, seen.majority())) {
-      return hadControlPlane || !Collections.disjoint(older.orElseThrow(), reached)
+      return hadControlPlane || !Collections.disjoint(admittedBefore.orElseThrow(), reached)
           ? Wait.CONTROL_PLANE
           : Wait.ADMISSION;
     }
     hadControlPlane = true;
     if (!side.contains(self)) {
       return Wait.OTHER_MEMBERS;
+    } else if (seen.exited().containsAll(lostSince.keySet())
+        || !seen.members().controlPlane().contains(self)) {
+      return Wait.NOTHING;
     }
-    boolean isBlocked =
-        quorumSince.isEmpty() && !olderThan(stableAfter, lostSince, nowNs).isEmpty();
-    return isBlocked && members.controlPlane().contains(self) ? Wait.HOSTS : Wait.NOTHING;
+    return quorumSince.isPresent() ? Wait.SILENT_MEMBERS : Wait.HOSTS;
   }
 
   /**

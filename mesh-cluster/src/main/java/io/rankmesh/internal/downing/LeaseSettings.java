@@ -2,7 +2,6 @@ package io.rankmesh.internal.downing;
 
 import com.typesafe.config.Config;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.store.core.Voters;
 import java.time.Duration;
@@ -31,7 +30,7 @@ public record LeaseSettings(Duration duration, Duration outage, int majority) {
             .getDuration("akka.cluster.failure-detector.acceptable-heartbeat-pause")
             .plus(config.getDuration("akka.cluster.split-brain-resolver.stable-after")),
         Settings.at(config, "mesh").positiveDuration("tolerated-outage"),
-        isControlPlane ? Voters.majority(DiscoverySettings.nodes(config)) : 1);
+        isControlPlane ? Voters.majority(config.getInt("mesh.control-plane-nodes")) : 1);
   }
 
   /**

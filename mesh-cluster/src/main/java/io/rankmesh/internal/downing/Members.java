@@ -35,7 +35,8 @@ record Members(List<Node> nodes) {
 
   /**
    * Returns whether one side of a partition may down all other members. The control plane may do so
-   * unless they can extend a lease. Without a control plane, it takes more than half of the hosts.
+   * unless they can extend a lease. Without a control plane, it takes more than half of the hosts,
+   * even if the others have exited: the side may have been removed without knowing it.
    *
    * @param exited the members that have stopped for good
    * @param extending the hosts that may have the right to extend their lease
@@ -43,13 +44,13 @@ record Members(List<Node> nodes) {
    */
   boolean hasQuorum(Set<String> side, Set<String> exited, Set<String> extending, int majority) {
     Predicate<Node> isLost = isOutside(side).and(node -> !exited.contains(node.name));
-    long lostHosts = count(isLost.and(Node::isHost));
+
     if (hasControlPlane(side, majority)) {
-      return lostHosts <= count(isLost.negate().and(Node::isHost).and(Members::isUp))
+      return count(isLost.and(Node::isHost))
+              <= count(isLost.negate().and(Node::isHost).and(Members::isUp))
           || count(isLost.and(node -> extending.contains(node.name))) == 0;
     }
-    return count(isLost.and(Node::isControlPlane)) < majority
-        && lostHosts < count(isUpIn(side).and(Node::isHost));
+    return count(isLost.and(Node::isControlPlane)) < majority && hasMostHosts(side);
   }
 
   /**

@@ -8,6 +8,9 @@ import com.typesafe.config.Config;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.settings.Settings;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import scala.Option;
 import scala.Some;
 import scala.concurrent.duration.FiniteDuration;
@@ -26,6 +29,7 @@ public final class MeshDowning extends DowningProvider {
 
   private final Duration stableAfter;
   private final Duration margin;
+  private volatile Supplier<CompletableFuture<List<String>>> seeds;
 
   /**
    * Creates the provider from the system's configuration; called by Akka.
@@ -38,8 +42,17 @@ public final class MeshDowning extends DowningProvider {
         Settings.at(config, "akka.cluster.split-brain-resolver").positiveDuration("stable-after");
 
     Config cluster = config.getConfig("akka.cluster");
-    boolean isOff = cluster.getString(MARGIN).equals("off");
-    this.margin = isOff ? Duration.ZERO : cluster.getDuration(MARGIN);
+    this.seeds = () -> CompletableFuture.completedFuture(cluster.getStringList("seed-nodes"));
+    this.margin =
+        cluster.getString(MARGIN).equals("off") ? Duration.ZERO : cluster.getDuration(MARGIN);
+  }
+
+  /**
+   * Sets how a node that has lost its control plane finds the control plane nodes, instead of its
+   * seeds.
+   */
+  public void discoverWith(Supplier<CompletableFuture<List<String>>> lookup) {
+    seeds = lookup;
   }
 
   /** Returns how long a new control plane waits after the node of the old one was removed. */
@@ -50,7 +63,8 @@ public final class MeshDowning extends DowningProvider {
 
   @Override
   public Option<Props> downingActorProps() {
-    Props props = Props.create(DowningActor.class, () -> new DowningActor(stableAfter));
+    Props props =
+        Props.create(DowningActor.class, () -> new DowningActor(stableAfter, () -> seeds.get()));
     return Some.apply(props.withDeploy(Deploy.local()).withMailbox(MeshProps.MAILBOX));
   }
 }

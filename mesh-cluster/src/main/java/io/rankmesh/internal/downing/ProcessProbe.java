@@ -108,7 +108,7 @@ public final class ProcessProbe {
    * A refused connection alone proves nothing, because a firewall refuses in the same way.
    */
   public boolean hasExited() {
-    if (!isOnThisMachine() || ask() != Result.REFUSED) {
+    if (!isFound() || !node.join().isOnThisMachine() || ask() != Result.REFUSED) {
       return false;
     }
     try (SocketChannel socket = SocketChannel.open()) {
@@ -117,11 +117,6 @@ public final class ProcessProbe {
     } catch (IOException inUse) {
       return false;
     }
-  }
-
-  /** Returns whether the node has an address of this machine. */
-  boolean isOnThisMachine() {
-    return isFound() && node.join().isOnThisMachine();
   }
 
   /** Returns the current response of the node's machine; initially {@link Result#NONE}. */

@@ -11,6 +11,7 @@ import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.discovery.FormerCluster;
 import io.rankmesh.internal.discovery.JoinReporter;
 import io.rankmesh.internal.discovery.SeedJoiner;
+import io.rankmesh.internal.downing.MeshDowning;
 import io.rankmesh.internal.store.StoreDirectory;
 import io.rankmesh.internal.store.StoreSettings;
 import java.io.IOException;
@@ -104,6 +105,9 @@ public final class ClusterEntry {
    */
   public void start(ActorSystem<?> system, String name) {
 
+    if (akka.cluster.Cluster.get(system).downingProvider() instanceof MeshDowning downing) {
+      downing.discoverWith(() -> settings.listed(system));
+    }
     JoinReporter.start(system, name, settings, !isNew);
     if (usesSeedJoiner()) {
       SeedJoiner.start(system, name, settings, !isNew, former);

@@ -140,7 +140,9 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
                         LinkTransport.get(system),
                         settings,
                         this::terminateEverywhere,
-                        superseded -> leave(CoordinatedShutdown.clusterDowningReason()))));
+                        superseded ->
+                            CoordinatedShutdown.get(system)
+                                .runAll(CoordinatedShutdown.clusterDowningReason()))));
   }
 
   private void terminateEverywhere() {
@@ -184,14 +186,6 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
   @Override
   public void onRefused(String reason) {
     LOG.error("system: this node is exiting, because {}", reason);
-    leave(new NodeTermination.Refused(reason));
-  }
-
-  /**
-   * Shuts this node down. If it runs the control plane and is still a member, the next node takes
-   * over.
-   */
-  private void leave(CoordinatedShutdown.Reason reason) {
-    CoordinatedShutdown.get(system).runAll(reason);
+    CoordinatedShutdown.get(system).runAll(new NodeTermination.Refused(reason));
   }
 }

@@ -3,7 +3,6 @@ package io.rankmesh.internal.launch;
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
-import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.downing.ClusterState;
@@ -26,9 +25,6 @@ public final class NodeTermination {
 
   /** Maximum time until a node that has refused this one replies with its version. */
   private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(2);
-
-  /** Maximum number of unreachable nodes that the text lists. */
-  private static final int NAMED = 3;
 
   private static final Map<CoordinatedShutdown.Reason, String> REASONS =
       Map.of(
@@ -137,24 +133,15 @@ public final class NodeTermination {
   public String why() {
     Optional<CoordinatedShutdown.Reason> reason = shutdown.getShutdownReason();
     if (isBecauseOf(CoordinatedShutdown.clusterDowningReason())) {
-      return "its node was removed from the cluster: " + whyRemoved(Cluster.get(system).state());
+      List<String> unreachable = ClusterState.unreachable(Cluster.get(system).state());
+      return "its node was removed from the cluster: "
+          + (unreachable.isEmpty()
+              ? "its log or that of the control plane says why"
+              : "it could not reach " + unreachable);
     }
     if (reason.isPresent() && reason.get() instanceof Refused refused) {
       return refused.text();
     }
     return conflict.or(() -> reason.map(REASONS::get)).orElse("its actor system was terminated");
-  }
-
-  private static String whyRemoved(CurrentClusterState lastSeen) {
-    List<String> unreachable = ClusterState.unreachable(lastSeen);
-    if (unreachable.isEmpty()) {
-      return "other nodes could not reach it, or considered it dead";
-    }
-    return "it could not reach %d of the %d nodes, %s%s"
-        .formatted(
-            unreachable.size(),
-            lastSeen.members().size(),
-            String.join(", ", unreachable.stream().limit(NAMED).toList()),
-            unreachable.size() > NAMED ? ", ..." : "");
   }
 }

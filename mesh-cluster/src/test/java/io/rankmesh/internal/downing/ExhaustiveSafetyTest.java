@@ -118,7 +118,7 @@ class ExhaustiveSafetyTest {
     return true;
   }
 
-  /** Returns the running nodes that a side removes, except for newcomers, which have no ranks. */
+  /** Returns the running nodes that a side removes, unless it abandons a cluster that is new. */
   private static Set<String> removed(
       Members members, Set<String> side, Set<String> exited, int majority) {
     return REMOVALS.computeIfAbsent(
@@ -128,10 +128,12 @@ class ExhaustiveSafetyTest {
 
   private static Set<String> decide(Observation seen, Set<String> side) {
     Set<String> removed = new HashSet<>();
+    if (seen.members().admitted().isEmpty()) {
+      return removed;
+    }
     side.stream()
         .filter(seen.notDown()::contains)
         .forEach(node -> removed.addAll(Clusters.after(SECONDS, node, seen).down()));
-    removed.removeAll(seen.members().names(node -> node.status() == Status.JOINING));
     removed.removeAll(seen.exited());
     return removed;
   }

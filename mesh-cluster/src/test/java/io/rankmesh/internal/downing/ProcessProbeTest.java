@@ -26,7 +26,6 @@ class ProcessProbeTest {
     ProcessProbe probe = probe(process);
     Waiting.until("the connection", () -> probe.ask() == Result.OPEN);
     Socket connection = process.accept();
-    assertThat(probe.isOnThisMachine()).isTrue();
 
     process.close();
     assertThat(probe.ask()).as("the connection is still open").isEqualTo(Result.OPEN);

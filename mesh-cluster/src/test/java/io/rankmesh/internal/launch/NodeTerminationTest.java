@@ -65,7 +65,7 @@ class NodeTerminationTest {
     assertThat(end.why())
         .isEqualTo(
             "its node was removed from the cluster: "
-                + "other nodes could not reach it, or considered it dead");
+                + "its log or that of the control plane says why");
   }
 
   @Test

@@ -70,6 +70,32 @@ final class History {
     recover();
   }
 
+  /**
+   * Half of the hosts are removed behind a partition. Then all but one of the others stop, and
+   * restart on the removed side together with the control plane.
+   */
+  void runOnTheRemovedSide() {
+    addNodes(3);
+    addHost();
+    awaitRest();
+    for (int count = 0; count < 3; count++) {
+      addHost();
+    }
+    awaitRest();
+    Stream.of(nodes.get(2), hosts.get(2), hosts.get(3)).forEach(it -> it.isCutOff = true);
+    mesh.run(25);
+    hosts.get(1).process.orElseThrow().shutDown();
+    hosts.get(1).isRetired = true;
+    mesh.run(15);
+    hosts.get(1).isRetired = false;
+    for (Machine machine : List.of(nodes.get(0), nodes.get(1), hosts.get(1))) {
+      stop(machine, "restart on the removed side", 2);
+      machine.isCutOff = true;
+    }
+    mesh.run(Node.OUTAGE.toSeconds());
+    recover();
+  }
+
   private List<Runnable> faults() {
     List<Runnable> ofAnyMesh =
         List.of(

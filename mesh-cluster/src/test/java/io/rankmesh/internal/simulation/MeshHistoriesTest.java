@@ -46,6 +46,13 @@ class MeshHistoriesTest {
         .contains("orderly stop", "vanished", "minority", "lost for good", "replaced");
   }
 
+  @Test
+  @DisplayName(
+      "SY-3: hosts that were removed do not replace a rank when the control plane restarts on their side")
+  void aRemovedSideDownsNobody() {
+    LongStream.range(0, 3).forEach(seed -> new History(seed, false).runOnTheRemovedSide());
+  }
+
   @ParameterizedTest
   @Tag("nightly")
   @DisplayName("SY-3, SY-8, SA-19, SA-27: the same holds in many histories")

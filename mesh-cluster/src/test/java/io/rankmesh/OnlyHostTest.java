@@ -7,7 +7,6 @@ import akka.actor.typed.ActorSystem;
 import akka.cluster.Cluster;
 import akka.cluster.MemberStatus;
 import io.rankmesh.internal.downing.ClusterState;
-import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.testing.Waiting;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the silence of a mesh's only host holds up, if the tolerated outage never ends. */
 @Tag("faults")
-class SilentHostsTest {
+class OnlyHostTest {
   private static final String SETTINGS =
       """
       mesh.tolerated-outage = 1d
@@ -63,7 +62,7 @@ class SilentHostsTest {
 
     Nodes.joinTo(Nodes.address(control), next);
 
-    Waiting.get(MeshNode.get(next).whenUp());
+    Waiting.get(Mesh.get(next).whenUp());
     assertThat(createWorld("second").procs()).hasSize(1);
     assertThat(Cluster.get(next).selfMember().status()).isEqualTo(MemberStatus.weaklyUp());
   }
