@@ -187,7 +187,8 @@ class AttachTest {
         .hasMessageContaining("short[1]: waiting for a host");
     assertThatThrownBy(() -> get(mesh.requestWorld(WorldSpec.named("short"))))
         .isInstanceOf(MeshException.class)
-        .hasMessage("world short: it already exists; stop it first, or choose another name");
+        .hasMessage(
+            "world short: it already exists; choose another name, or stop it if nothing uses it");
     get(mesh.stop(new WorldId("short")));
   }
 

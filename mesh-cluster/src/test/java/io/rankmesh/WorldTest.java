@@ -89,7 +89,8 @@ class WorldTest {
     create("twice", "slot=1");
     assertThatThrownBy(() -> create("twice", "slot=1"))
         .isInstanceOf(MeshException.class)
-        .hasMessage("world twice: it already exists; stop it first, or choose another name");
+        .hasMessage(
+            "world twice: it already exists; choose another name, or stop it if nothing uses it");
   }
 
   @Test

@@ -403,6 +403,8 @@ public final class HostAgent {
       output.read(read);
     } else if (message instanceof HostMessage.ReadStacks read) {
       stacks.read(read);
+    } else if (message instanceof HostMessage.KillHungProc hung) {
+      children.stopper().killHung(hung.proc());
     } else if (message instanceof HostMessage.ReadUsage read) {
       usage.read(read, setup.now());
     } else if (message instanceof HostMessage.WriteInput write) {

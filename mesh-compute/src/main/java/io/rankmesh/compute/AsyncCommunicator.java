@@ -26,9 +26,10 @@ import java.util.function.Supplier;
  * }</pre>
  *
  * <p>The collectives of a group run one after the other, in the order of the calls. So do the sends
- * to one member, and the receives with the same source and tag. Do not touch an argument until the
- * future has completed. Futures complete on a thread outside the actor, and cancelling one has no
- * effect on its operation.
+ * to one member, and the receives with the same source and tag. A send and a receive run side by
+ * side, so there is no {@code sendReceive}. Do not touch an argument until the future has
+ * completed. Futures complete on a thread outside the actor, and cancelling one has no effect on
+ * its operation.
  *
  * <p>If an operation fails, even for an invalid argument, all later operations on all members fail
  * with a {@link RankException}. The same happens if an operation waits for a member that has

@@ -161,8 +161,9 @@ public interface Communicator {
 
   /**
    * Sends a copy of a value to one member: {@code MPI_Send}. Does not wait for the matching
-   * receive, unless that member has no room for the message. The ranks of a JVM use up to a quarter
-   * of its heap for messages that they have not received yet.
+   * receive, unless that member has no room for the message. A job's ranks in a JVM use up to a
+   * quarter of its heap for messages that they have not received yet. If all ranks send before they
+   * receive, use {@link #sendReceive}.
    *
    * @param tag not negative. Messages with the same sender, destination and tag arrive in order.
    */
@@ -177,6 +178,19 @@ public interface Communicator {
    * @param type such as {@code double[].class}; a value of another type is a mismatch
    */
   <T> T receive(Class<T> type, int source, int tag);
+
+  /** Exchanges values with the tag 0: {@link #sendReceive(Object, int, Class, int, int)}. */
+  <T> T sendReceive(Object value, int destination, Class<T> type, int source);
+
+  /**
+   * Sends a value to one member, and receives one from the same or another member: {@code
+   * MPI_Sendrecv}. The receive is open while the send waits, so a shift around a ring or an
+   * exchange with a neighbour can't deadlock, whatever its size. It also matches a plain {@code
+   * send} or {@code receive}, such as at the end of a chain of ranks.
+   *
+   * @param tag of both messages
+   */
+  <T> T sendReceive(Object value, int destination, Class<T> type, int source, int tag);
 
   /**
    * Returns the value with this tag that has arrived first, from any member: {@code MPI_Recv} with

@@ -22,6 +22,7 @@ import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.topology.ValueMesh;
 import java.io.Serializable;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,23 +47,27 @@ import java.util.stream.Stream;
 public final class Compute {
   private final WorldSlice ranks;
   private final Optional<CheckpointLocation> checkpoints;
+  private final Optional<Duration> checkpointTimeout;
   private final boolean isOrdered;
   private final Consumer<TaskProgress> listener;
 
   private Compute(
       WorldSlice ranks,
       Optional<CheckpointLocation> checkpoints,
+      Optional<Duration> checkpointTimeout,
       boolean isOrdered,
       Consumer<TaskProgress> listener) {
     this.ranks = ranks;
     this.checkpoints = checkpoints;
+    this.checkpointTimeout = checkpointTimeout;
     this.isOrdered = isOrdered;
     this.listener = listener;
   }
 
   /** Returns a runner for these ranks. Within a job, they are numbered from 0. */
   public static Compute on(WorldSlice ranks) {
-    return new Compute(requireNonNull(ranks, "ranks"), Optional.empty(), true, progress -> {});
+    return new Compute(
+        requireNonNull(ranks, "ranks"), Optional.empty(), Optional.empty(), true, progress -> {});
   }
 
   /**
@@ -70,7 +75,8 @@ public final class Compute {
    * directory is created if necessary, and refused if other users can write to it.
    *
    * <p>A job keeps its last two {@linkplain RankContext#checkpoint checkpoints} there, and takes
-   * the directory over from any earlier job. All ranks must see the directory under the same
+   * the directory over from an earlier run. It fails if the last checkpoint has another shape, or
+   * if a job of another program is running there. All ranks must see the directory under the same
    * absolute path. If the job loses a rank and the world {@linkplain
    * io.rankmesh.WorldSpec#withRespawn() restarts it}, or a rank is restarted or moved on request,
    * the function is called again on all ranks.
@@ -85,13 +91,27 @@ public final class Compute {
    * each job or map its own directory.
    */
   public Compute withCheckpoints(Path directory, CheckpointOption... options) {
-    var location =
-        new CheckpointLocation(
-            directory.toAbsolutePath().normalize().toString(),
-            List.of(options),
-            Map.of(),
-            ranks.unwrap(WorldClient.class).settings().acceptedChanges());
-    return new Compute(ranks, Optional.of(location), isOrdered, listener);
+    List<String> accepted = ranks.unwrap(WorldClient.class).settings().acceptedChanges();
+    var location = CheckpointLocation.of(directory, List.of(options), accepted);
+    return new Compute(ranks, Optional.of(location), checkpointTimeout, isOrdered, listener);
+  }
+
+  /**
+   * Returns a {@code Compute} whose jobs count as hanging when they commit no checkpoint for this
+   * long. The job then logs the stacks of its ranks, and kills the process of each rank that holds
+   * up the others. It resumes as after a crash, and within the same limits. If the world does not
+   * restart lost ranks, the job fails instead. Has no effect on {@link #map}.
+   *
+   * @param timeout must also cover the start of the function, the writing of a checkpoint, and the
+   *     work after the last one. Time in which a rank, its host or this JVM is silent does not
+   *     count.
+   * @throws IllegalArgumentException if it is not positive
+   */
+  public Compute withCheckpointTimeout(Duration timeout) {
+    if (timeout.isNegative() || timeout.isZero()) {
+      throw new IllegalArgumentException("the checkpoint timeout must be positive, was " + timeout);
+    }
+    return new Compute(ranks, checkpoints, Optional.of(timeout), isOrdered, listener);
   }
 
   /**
@@ -99,7 +119,7 @@ public final class Compute {
    * item holds back no others. Has no effect together with {@link #withCheckpoints}.
    */
   public Compute withUnorderedResults() {
-    return new Compute(ranks, checkpoints, false, listener);
+    return new Compute(ranks, checkpoints, checkpointTimeout, false, listener);
   }
 
   /**
@@ -108,7 +128,8 @@ public final class Compute {
    * @param progress called at most ten times per second, and before the results end; must not block
    */
   public Compute withProgressListener(Consumer<TaskProgress> progress) {
-    return new Compute(ranks, checkpoints, isOrdered, requireNonNull(progress, "progress"));
+    return new Compute(
+        ranks, checkpoints, checkpointTimeout, isOrdered, requireNonNull(progress, "progress"));
   }
 
   /**
@@ -134,7 +155,8 @@ public final class Compute {
    *     the job can't be started or the world is stopped.
    * @throws IllegalArgumentException if the function or a captured value can't be serialized; names
    *     its type
-   * @throws IllegalStateException if {@code mesh.host.accept-code} does not allow code on this node
+   * @throws IllegalStateException if {@code mesh.host.accept-code} does not allow code on this
+   *     node, or there is a checkpoint timeout but no directory
    */
   @SuppressWarnings("unchecked") // the function has returned an R
   public <R> CompletableFuture<ValueMesh<R>> run(RankFunction<R> function) {
@@ -157,6 +179,11 @@ public final class Compute {
    */
   private <T> CompletableFuture<T> start(
       Object function, boolean hasResult, BiFunction<GraphCodec, List<byte[]>, T> read) {
+    if (checkpointTimeout.isPresent() && checkpoints.isEmpty()) {
+      throw new IllegalStateException(
+          ranks
+              + ": the job has a checkpoint timeout, but no directory; add withCheckpoints(directory)");
+    }
     Prepared prepared = prepare(function);
     CompletableFuture<T> result =
         prepared.closure().isOfShell() ? new ShellFuture<>() : new CompletableFuture<>();
@@ -164,7 +191,7 @@ public final class Compute {
     var spec =
         new JobMember.Spec(UUID.randomUUID().toString(), closure, hasResult, location(prepared));
     CodeServer.get(ranks.system()).begin(prepared, result);
-    CompletableFuture<List<byte[]>> job = Job.start(ranks, spec);
+    CompletableFuture<List<byte[]>> job = Job.start(ranks, spec, checkpointTimeout);
     UnfinishedWork.get(ranks.system())
         .add(
             job,
@@ -304,6 +331,13 @@ public final class Compute {
      * Uses a directory that belongs to another user, or that others can write to. Those users can
      * then run code as the user of the job.
      */
-    ALLOW_OTHER_WRITERS
+    ALLOW_OTHER_WRITERS,
+
+    /**
+     * Resumes from a checkpoint that was written in another shape, or on other ranks of a world.
+     * The function must then divide the old states and files among its ranks; see {@link
+     * RankContext#lastCheckpoint}.
+     */
+    ALLOW_OTHER_SHAPE
   }
 }

@@ -17,6 +17,14 @@ public interface TaskContext {
   ProcId proc();
 
   /**
+   * Returns the index of this rank among the ranks of its world on its host, from 0, as {@code
+   * LOCAL_RANK} does for a program. Use it to choose a GPU. It stays the same while the rank's proc
+   * runs, also on a slice, and may differ after a restart. The ranks of another world have the same
+   * numbers.
+   */
+  int localRank();
+
+  /**
    * Returns the host name or IP address at which the other ranks reach this rank's machine, without
    * a port or brackets. Pass it to libraries that open their own connections between ranks.
    */

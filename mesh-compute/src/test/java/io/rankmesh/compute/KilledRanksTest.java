@@ -34,7 +34,8 @@ class KilledRanksTest {
   @TempDir Path directory;
 
   @Test
-  @DisplayName("CO-10, CO-11: after kills during checkpoints, all ranks restore the last committed")
+  @DisplayName(
+      "CO-10, CO-11, CO-15: after kills during checkpoints, ranks and readers find whole ones")
   void survivesKillsDuringCheckpoints(TestMesh mesh) {
     World world =
         mesh.world(
@@ -47,12 +48,25 @@ class KilledRanksTest {
                   int number = rank.restore(Integer.class).orElse(0);
                   assertThat(number).isGreaterThanOrEqualTo(COMMITTED.get());
                   assertThat(rank.allReduce(number, Op.MIN)).isEqualTo(number);
+                  rank.lastCheckpoint().ifPresent(KilledRanksTest::assertWhole);
                   while (rank.attempt() <= KILLS) {
-                    rank.checkpoint(++number);
+                    String text = "number " + ++number;
+                    rank.checkpoint(
+                        number,
+                        files -> Files.writeString(files.resolve("file-" + rank.index()), text));
                     COMMITTED.accumulateAndGet(number, Math::max);
                     ATTEMPT.accumulateAndGet(rank.attempt(), Math::max);
                   }
                 });
+
+    CompletableFuture<?> reader =
+        CompletableFuture.runAsync(
+            () -> {
+              while (!job.isDone()) {
+                Checkpoint.latest(directory).ifPresent(KilledRanksTest::assertWhole);
+              }
+            },
+            task -> new Thread(task).start());
 
     for (int kill = 1; kill <= KILLS; kill++) {
       int attempt = kill;
@@ -63,7 +77,17 @@ class KilledRanksTest {
     }
 
     get(job);
+    get(reader);
     get(world.stop());
+  }
+
+  private static void assertWhole(Checkpoint checkpoint) {
+    try (checkpoint) {
+      for (int index = 0; index < 3; index++) {
+        assertThat(checkpoint.state(index, Integer.class)).isEqualTo(checkpoint.number());
+        assertThat(checkpoint.file("file-" + index)).hasContent("number " + checkpoint.number());
+      }
+    }
   }
 
   @Test

@@ -409,16 +409,19 @@ class RecoveryTest {
   }
 
   @Test
-  @DisplayName("CO-22: a job with other values is refused, harms nothing, and may be accepted")
+  @DisplayName(
+      "CO-22: a job with other values is refused, harms nothing, and is accepted only once the other has ended")
   void refusesAnotherProgram() {
     world = mesh.world(WORLD);
     var first = compute().run(withRate(1));
     get(gate("written"));
 
     String refusal = failureOf(compute().run(withRate(1000))).getMessage();
+    assertThat(failureOf(accepting(refusal, withRate(1000))))
+        .hasMessageContaining("in use by a running job");
     gate("refused").complete(null);
 
-    assertThat(refusal).contains("a captured java.lang.Integer");
+    assertThat(refusal).contains("the captured value rate (RecoveryTest.java:");
     assertThat(get(first).values()).containsOnly(1);
     assertThat(get(accepting(refusal, withRate(1000))).values()).containsOnly(1);
     assertThat(get(compute().run(withRate(1000))).values()).containsOnly(1);
@@ -435,6 +438,64 @@ class RecoveryTest {
   }
 
   @Test
+  @DisplayName("CO-22: a job that has no checkpoint yet is not taken over by another program")
+  void protectsAJobBeforeItsFirstCheckpoint() {
+    world = mesh.world(WORLD);
+    var first =
+        compute()
+            .execute(
+                rank -> {
+                  gate("started").complete(null);
+                  gate("refused").join();
+                  rank.checkpoint(1);
+                });
+    get(gate("started"));
+
+    RankException refusal = failureOf(compute().run(rank -> rank.restore(Integer.class)));
+    gate("refused").complete(null);
+
+    assertThat(refusal).hasMessageContaining("in use by a running job");
+    get(first);
+  }
+
+  @Test
+  @DisplayName("CO-22: an accepted program that fails or only reads does not lock out the original")
+  void recordsOnlyAProgramThatCommits() {
+    world = mesh.world(WORLD);
+    Compute.RankProcedure original = rank -> rank.checkpoint(rank.restore(Integer.class).orElse(7));
+    get(compute().execute(original));
+    RankFunction<Integer> reader = rank -> rank.restore(Integer.class).orElseThrow();
+    RankFunction<String> misreader = rank -> rank.restore(String.class).orElseThrow();
+
+    assertThat(get(accepting(failureOf(compute().run(reader)).getMessage(), reader)).values())
+        .containsOnly(7);
+    failureOf(accepting(failureOf(compute().run(misreader)).getMessage(), misreader));
+
+    get(compute().execute(original));
+  }
+
+  private record Options(double rate, int steps) {}
+
+  private record Train(Options options, long seed) implements RankFunction<Integer> {
+    @Override
+    public Integer apply(RankContext rank) {
+      rank.checkpoint(seed);
+      return options.steps();
+    }
+  }
+
+  @Test
+  @DisplayName("CO-22: a refusal names the component of a record that has changed")
+  void namesAChangedComponent() {
+    world = mesh.world(WORLD);
+    get(compute().run(new Train(new Options(0.1, 5), 1)));
+
+    assertThat(failureOf(compute().run(new Train(new Options(0.2, 5), 1))))
+        .hasMessageContaining(
+            "differs in the captured value options.rate of " + Train.class.getName() + ".");
+  }
+
+  @Test
   @DisplayName("CO-22: a program includes its whole class path, and what the world gives its ranks")
   void comparesMoreThanTheFunctionUses() {
     world = mesh.world(WORLD);
@@ -444,6 +505,7 @@ class RecoveryTest {
             code.provenance(
                     code.prepare(withRate(1), world),
                     Map.of("variable RATE", "1", "shipped data", "2"))
+                .inputs()
                 .keySet())
         .contains("variable RATE", "shipped data", "resource application.conf")
         .anyMatch(input -> input.startsWith("jar "));

@@ -122,6 +122,8 @@ class SharedJvmsTest {
             .values();
 
     assertThat(restored).containsExactly(10, 11, 12, 13);
+    assertThat(get(Compute.on(world).run(RankContext::localRank)).values())
+        .containsExactly(0, 1, 2, 3);
     assertOnlyTheSecondJvmIsNew(before, pids(world));
     untilAsserted(
         () -> assertThat(losses).map(lost -> lost.proc().rank().value()).containsExactly(2, 3));
@@ -178,6 +180,63 @@ class SharedJvmsTest {
         };
     assertThat(Failures.failureOf(Compute.on(world.at(0)).execute(neverReceives)))
         .hasMessageContainingAll("small[0] waits for small[0] in send(", "-Xmx");
+    get(world.stop());
+  }
+
+  @Test
+  @Tag("slow")
+  @DisplayName("CO-7: a halo above the budget passes, and other jobs take no room from a job")
+  void exchangesLargeMessages(TestMesh mesh, @TempDir Path directory) {
+    World world =
+        mesh.world(WorldSpec.named("halo").withShape("slot=3").withSharedJvms("-Xmx384m"));
+    RankFunction<List<Integer>> halo = // each rank has room for 32 MiB
+        rank -> {
+          int next = (rank.index() + 1) % rank.size();
+          int previous = (rank.index() + rank.size() - 1) % rank.size();
+          rank.send(new byte[20 << 20], next, 1); // fills the pool
+          byte[] own = new byte[20 << 20];
+          own[0] = (byte) rank.index();
+          int before = rank.sendReceive(own, next, byte[].class, previous)[0];
+          int after = rank.sendReceive(own, previous, byte[].class, next)[0];
+          rank.receive(byte[].class, previous, 1);
+          return List.of(before, after);
+        };
+    assertThat(get(Compute.on(world).run(halo)).values())
+        .containsExactly(List.of(2, 1), List.of(0, 2), List.of(1, 0));
+
+    Path started = directory.resolve("started");
+    var sleeper =
+        Compute.on(world)
+            .execute(
+                rank -> {
+                  Files.writeString(started, "");
+                  Relaxation.block();
+                });
+    untilAsserted(() -> assertThat(started).exists());
+    get(
+        Compute.on(world)
+            .execute(
+                rank -> {
+                  for (int i = 0; i < 4; i++) {
+                    rank.send(new byte[4 << 20], (rank.index() + 1) % rank.size());
+                  }
+                  for (int i = 0; i < 4; i++) {
+                    rank.receive(byte[].class, (rank.index() + rank.size() - 1) % rank.size());
+                  }
+                }));
+    sleeper.cancel(true);
+    get(world.stop());
+  }
+
+  @Test
+  @DisplayName("HA-3: the ranks of a host have the local ranks from 0, also on a slice")
+  void numbersTheRanksOfEachHost(TestMesh mesh) {
+    World world = mesh.world(WorldSpec.named("local").withShape("host=2,slot=2"));
+
+    assertThat(get(Compute.on(world).run(RankContext::localRank)).values())
+        .containsExactly(0, 1, 0, 1);
+    assertThat(get(Compute.on(world.slice("slot", 1)).run(RankContext::localRank)).values())
+        .containsOnly(1);
     get(world.stop());
   }
 

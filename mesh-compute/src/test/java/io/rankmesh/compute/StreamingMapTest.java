@@ -269,7 +269,7 @@ class StreamingMapTest {
     }
     assertThat(CALLS).hasSize(2);
     assertThatThrownBy(() -> scaled(Map.of("Aa", 3, "BB", 2)))
-        .hasMessageContaining("a captured map");
+        .hasMessageContaining("the captured value factors (StreamingMapTest.java:");
   }
 
   private List<Integer> scaled(Map<String, Integer> factors) {

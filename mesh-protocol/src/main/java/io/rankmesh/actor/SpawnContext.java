@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param actor the id of the new actor, such as {@code train[3].trainer[0]}
  * @param shape the shape of its world
  * @param members the ranks of the world on which the actor mesh was spawned
+ * @param localRank the index of the actor's proc among the procs of its world on its host, from 0.
+ *     It stays the same while the proc runs, so it can select a GPU.
  * @param incarnation the incarnation number of the actor's proc, which increases with each restart
  *     of the rank. Use it as a fencing token for external storage.
  * @param ports sends messages by name, and opens ports that receive them
@@ -23,6 +25,7 @@ public record SpawnContext(
     ActorId actor,
     Shape shape,
     Slice members,
+    int localRank,
     long incarnation,
     Ports ports,
     ActorRuntime runtime) {

@@ -168,6 +168,14 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
       }
     }
 
+    /** The host killed the process, because a job in it had exceeded its checkpoint timeout. */
+    record Hung() implements Outcome {
+      @Override
+      public String toString() {
+        return "was killed because a job hung in its process";
+      }
+    }
+
     /** The proc was killed so that its rank can safely be restarted on another host. */
     record LeaseExpired() implements Outcome {
       @Override

@@ -72,6 +72,7 @@ public sealed interface ProcHealth {
             || exited.exit().outcome() instanceof Outcome.Signaled
             || exited.exit().outcome() instanceof Outcome.OutOfMemory
             || exited.exit().outcome() instanceof Outcome.Failing
+            || exited.exit().outcome() instanceof Outcome.Hung
             || exited.exit().outcome() instanceof Outcome.HostShutDown
             || exited.exit().outcome() instanceof Outcome.Unresponsive
             || exited.exit().outcome() instanceof Outcome.LeaseExpired

@@ -79,6 +79,7 @@ public final class TestProcAgent {
     ProcSetup setup =
         new ProcSetup(
             proc,
+            0,
             settings.mode(),
             INCARNATION,
             node,

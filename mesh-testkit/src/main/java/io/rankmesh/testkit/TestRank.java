@@ -58,11 +58,12 @@ public final class TestRank {
     ActorId actor = new WorldId("test").proc(rank).actor("actor", 0);
     this.context =
         new SpawnContext(
-            actor, shape, Slice.all(shape), 1, new RecordingPorts(), new ThreadRuntime());
+            actor, shape, Slice.all(shape), rank, 1, new RecordingPorts(), new ThreadRuntime());
   }
 
   /**
-   * Creates a rank of the world {@code test} for the actor {@code actor}.
+   * Creates a rank of the world {@code test} for the actor {@code actor}. All ranks count as being
+   * on one host.
    *
    * @param shape shape of the world, such as {@code rack=2,gpu=4}
    * @throws IndexOutOfBoundsException if the world has no such rank

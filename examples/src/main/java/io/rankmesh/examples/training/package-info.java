@@ -1,2 +1,2 @@
-/** An example: data-parallel training that resumes from checkpoints. */
+/** An example: the training of a sharded model, which resumes on any number of ranks. */
 package io.rankmesh.examples.training;

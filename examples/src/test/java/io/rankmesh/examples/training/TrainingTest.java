@@ -1,14 +1,16 @@
 package io.rankmesh.examples.training;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
 
 import io.rankmesh.World;
+import io.rankmesh.compute.Checkpoint;
 import io.rankmesh.compute.Compute;
+import io.rankmesh.compute.Compute.CheckpointOption;
 import io.rankmesh.examples.training.Trainer.Outcome;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -22,32 +24,40 @@ class TrainingTest {
 
   @Test
   void ranksLearnWhatOneThreadLearns(TestMesh mesh) {
-    Model model = train(mesh.world("slot=3"), "ranks", 50).model();
+    Shard model = train(mesh.world("slot=3"), 50).model();
 
-    assertThat(model.weights()).containsExactly(sequential(50).weights(), within(1e-5f));
-    assertThat(model.loss()).isLessThan(Model.initial().loss() / 2);
+    assertThat(model.weights()).isEqualTo(sequential(50).weights());
+    assertThat(model.loss()).isLessThan(sequential(0).loss() / 2);
   }
 
   @Test
-  void aSecondRunResumesAtTheLastCheckpointAndGivesTheSameBits(TestMesh mesh) {
-    World world = mesh.world("slot=3");
-    Outcome whole = train(world, "twice", 120);
+  void aSecondRunResumesOnFewerRanksAndGivesTheSameBits(TestMesh mesh) throws IOException {
+    Outcome whole = train(mesh.world("slot=4"), 120);
 
-    Outcome resumed = train(world, "twice", 120);
+    Outcome resumed = train(mesh.world("slot=3"), 120);
 
     assertThat(resumed.firstStep()).isEqualTo(100);
     assertThat(resumed.model().weights()).isEqualTo(whole.model().weights());
+    try (Checkpoint last = Checkpoint.latest(directory).orElseThrow()) {
+      assertThat(Shard.read(last, 0, Shard.FEATURES).weights())
+          .isEqualTo(sequential(100).weights());
+    }
   }
 
-  private Outcome train(World world, String checkpoints, int steps) {
-    Compute compute = Compute.on(world).withCheckpoints(directory.resolve(checkpoints));
-    return Waiting.get(compute.run(new Trainer(steps, 0, Optional.empty()))).get(0);
+  private Outcome train(World world, int steps) {
+    Compute compute =
+        Compute.on(world).withCheckpoints(directory, CheckpointOption.ALLOW_OTHER_SHAPE);
+    return Waiting.get(compute.run(new Trainer(steps, 0, Optional.empty(), Optional.empty())))
+        .get(0);
   }
 
-  private static Model sequential(int steps) {
-    Model model = Model.initial();
+  private static Shard sequential(int steps) {
+    Shard model = Shard.initial(0, Shard.FEATURES);
     while (model.step() < steps) {
-      model = model.update(model.gradient(0, 1));
+      float[] weights = model.weights();
+      model =
+          model.update(
+              model.batch(), model.scores(model.batch()), weights[Shard.FEATURES - 1], weights[0]);
     }
     return model;
   }

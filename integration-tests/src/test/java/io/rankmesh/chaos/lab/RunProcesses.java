@@ -28,7 +28,7 @@ public final class RunProcesses {
     boolean isProc(ProcId proc) {
       return commandLine.contains("ProcMain")
           && environment.containsKey(ProcEnvironment.PROC_ID)
-          && ProcEnvironment.from(environment).procsOfJvm(environment).contains(proc);
+          && ProcEnvironment.from(environment).procsOfJvm(environment).containsKey(proc);
     }
 
     private long start() {

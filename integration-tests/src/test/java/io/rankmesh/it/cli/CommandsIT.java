@@ -91,8 +91,8 @@ class CommandsIT {
     assertThat(refused.stderr())
         .last()
         .isEqualTo(
-            "mesh world create: world train: it already exists; stop it first, or choose another"
-                + " name");
+            "mesh world create: world train: it already exists; choose another name, or stop it"
+                + " if nothing uses it");
     mesh.run("world", "stop", "train", "plane")
         .fails("mesh world stop: world plane: there is no such world; existing worlds: train");
 

@@ -32,17 +32,20 @@ class ExamplesIT {
   }
 
   @Test
-  void trainingGivesTheSameBitsWithAKilledRank() throws IOException {
+  void trainingGivesTheSameBitsOnFewerRanksWithOneKilled() throws IOException {
     String result;
     try (Program program = run("Training $jar undisturbed")) {
       List<String> lines = output(program);
-      assertThat(lines).hasSize(2).startsWith("attempt 1 started at step 0");
+      assertThat(lines).hasSize(2).startsWith("attempt 1 started at step 0 on 4 ranks");
       result = lines.get(1);
     }
-    assertThat(result).startsWith("RESULT steps=1000 ranks=4 loss=0.");
+    assertThat(result).startsWith("RESULT steps=1000 loss=0.");
 
     try (Program program = run("Training $jar killed")) {
-      assertThat(output(program)).endsWith("attempt 2 started at step 500", result);
+      assertThat(output(program)).endsWith("attempt 2 started at step 500 on 3 ranks", result);
+    }
+    try (Program program = run("Evaluation $jar killed")) {
+      assertThat(output(program)).containsExactly(result);
     }
   }
 

@@ -9,6 +9,7 @@ class GuideTest {
   void showsTheProgramThatIsTested() {
     Documentation.assertJavaIsPartOf(
         "docs/how-to/checkpoint.md",
-        Path.of("src/test/java/io/rankmesh/it/job/ResumableProgram.java"));
+        Path.of("src/test/java/io/rankmesh/it/job/ResumableProgram.java"),
+        Path.of("../mesh-compute/src/test/java/io/rankmesh/compute/SavedModelTest.java"));
   }
 }

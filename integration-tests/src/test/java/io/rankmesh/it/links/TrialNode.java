@@ -78,6 +78,7 @@ final class TrialNode {
     ProcSetup setup =
         new ProcSetup(
             id,
+            0,
             ProcMode.CONFIGURED,
             new Incarnation(1, Links.get(system).uid()),
             system.address().toString(),

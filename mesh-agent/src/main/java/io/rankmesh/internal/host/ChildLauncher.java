@@ -1,5 +1,7 @@
 package io.rankmesh.internal.host;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.actor.ActorSystem;
 import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorRef;
@@ -140,13 +142,15 @@ final class ChildLauncher {
    * @param epoch the epoch of the newest known control plane; the proc ignores older ones
    * @param service the service whose member the proc runs, if its world is one
    */
-  LocalChild startLocal(Launch launch, Epoch epoch, Optional<ServiceDeclaration<?>> service) {
+  LocalChild startLocal(
+      Launch launch, int localRank, Epoch epoch, Optional<ServiceDeclaration<?>> service) {
     ProcIncarnation proc = launch.proc();
     ActorRef<HostAgentCommand> host = context.getSelf();
     host.tell(new ChildLaunched(proc, setup.pid(), Optional.empty()));
     ActorRef<ProcMessage> agent =
         startAgent(
             proc,
+            localRank,
             setup.pid(),
             launch.isPlannedRestart(),
             epoch,
@@ -168,6 +172,7 @@ final class ChildLauncher {
    */
   private ActorRef<ProcMessage> startAgent(
       ProcIncarnation proc,
+      int localRank,
       long pid,
       boolean isPlannedRestart,
       Epoch epoch,
@@ -177,6 +182,7 @@ final class ChildLauncher {
     ProcSetup procSetup =
         new ProcSetup(
             proc.proc(),
+            localRank,
             setup.procSettings().mode(),
             new Incarnation(proc.incarnation(), setup.incarnation().nodeUid()),
             setup.node(),
@@ -204,9 +210,10 @@ final class ChildLauncher {
    * Starts the agent of a program whose process is running. The program is terminated when its
    * agent stops.
    */
-  ProcessChild startAgent(ProcIncarnation proc, ProcessChild program, Epoch epoch) {
+  ProcessChild startAgent(ProcIncarnation proc, int localRank, ProcessChild program, Epoch epoch) {
     long pid = program.launched().join().pid();
-    ActorRef<ProcMessage> agent = startAgent(proc, pid, false, epoch, Optional.empty(), code -> {});
+    ActorRef<ProcMessage> agent =
+        startAgent(proc, localRank, pid, false, epoch, Optional.empty(), code -> {});
     return new ProcessChild(
         program.code(),
         program.launched(),
@@ -232,9 +239,10 @@ final class ChildLauncher {
   /**
    * Starts the process of one proc, or the JVM that several share.
    *
-   * @param localRank of the first proc
+   * @param localRanks the local rank of each proc, in the order of the launches
    */
-  ProcessChild startProcess(List<Launch> launches, int localRank, Allocation allocation) {
+  ProcessChild startProcess(
+      List<Launch> launches, Map<ProcId, Integer> localRanks, Allocation allocation) {
     Launch launch = launches.get(0);
     ProcessOutput output = outputs.begin(launch);
     launches.stream().skip(1).forEach(other -> output.addOutputOf(outputs.begin(other)));
@@ -255,7 +263,7 @@ final class ChildLauncher {
     code.whenComplete((jars, stopped) -> admitted.cancel(false));
     CompletableFuture<ChildProcess> launched =
         code.thenApplyAsync(
-            jars -> launchNow(launches, jars, localRank, allocation, output), blocking);
+            jars -> launchNow(launches, jars, localRanks, allocation, output), blocking);
     launched.whenComplete(
         (process, failure) -> {
           if (failure != null) {
@@ -385,11 +393,12 @@ final class ChildLauncher {
   private ChildProcess launchNow(
       List<Launch> launches,
       List<Path> jars,
-      int localRank,
+      Map<ProcId, Integer> localRanks,
       Allocation allocation,
       ProcessOutput output) {
     Launch launch = launches.get(0);
     ProcId proc = launch.proc().proc();
+    int localRank = requireNonNull(localRanks.get(proc));
     Optional<LeasePeriod> period = leased.period(launch.proc());
     Map<String, String> variables = new HashMap<>();
     List<String> command = new ArrayList<>();
@@ -417,9 +426,7 @@ final class ChildLauncher {
       }
       if (launch.environment() instanceof Environment.Jvm world) {
         command = jvm(world, jars.subList(0, firstFile), allocation, variables);
-        variables.put(
-            ProcEnvironment.JVM_RANKS,
-            ProcEnvironment.text(launches.stream().map(each -> each.proc().proc())));
+        variables.put(ProcEnvironment.JVM_RANKS, ProcEnvironment.text(localRanks));
         variables.put(ProgramFiles.DIRECTORY, copies.orElse(""));
       }
       if (launch.isDebugged()) {

@@ -45,6 +45,7 @@ import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.protocol.system.HostReport.ProcsExited;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.Shape;
@@ -181,10 +182,15 @@ public final class ChildSupervisor {
     }
     Allocation allocation = Allocation.of(processes, table, setup, launcher.isOnLoopback());
     for (List<Launch> launches : processes) {
-      int localRank = table.find(launches.get(0).proc().proc()).orElseThrow().localRank();
-      ProcessChild process = launcher.startProcess(launches, localRank, allocation);
+      Map<ProcId, Integer> localRanks = new LinkedHashMap<>();
+      launches.forEach(each -> localRanks.put(each.proc().proc(), localRank(each.proc())));
+      ProcessChild process = launcher.startProcess(launches, localRanks, allocation);
       launches.forEach(each -> running.put(each.proc(), process));
     }
+  }
+
+  private int localRank(ProcIncarnation proc) {
+    return table.find(proc).orElseThrow().localRank();
   }
 
   private void startInHost(Launch launch) {
@@ -202,7 +208,7 @@ public final class ChildSupervisor {
         launch.environment() instanceof Environment.Service
             ? Optional.ofNullable(services.get(proc.proc().world()))
             : Optional.empty();
-    LocalChild child = launcher.startLocal(launch, rejoins.newest(), service);
+    LocalChild child = launcher.startLocal(launch, localRank(proc), rejoins.newest(), service);
     rejoins.onJoined(proc, child.agent(), rejoins.newest());
     running.put(proc, child);
     lifecycle.agentStarted(proc);
@@ -277,7 +283,7 @@ public final class ChildSupervisor {
   /** Starts the agent of a program, which joins the control plane. */
   public void onProgramReady(ProcIncarnation proc) {
     if (isRunning(proc) && running.get(proc) instanceof ProcessChild program) {
-      ProcessChild ready = launcher.startAgent(proc, program, rejoins.newest());
+      ProcessChild ready = launcher.startAgent(proc, localRank(proc), program, rejoins.newest());
       running.put(proc, ready);
       rejoins.onJoined(proc, ready.agentInHost().orElseThrow(), rejoins.newest());
     }

@@ -50,8 +50,8 @@ public final class ProcStopper {
   private final Map<ProcIncarnation, Stop> stops = new HashMap<>();
 
   /**
-   * For each proc that is stopped with its host or after an exception, a function that adds this
-   * cause to its exit.
+   * For each proc that is stopped with its host, after an exception or for a hang, a function that
+   * adds this cause to its exit.
    */
   private final Map<ProcIncarnation, UnaryOperator<ProcExit>> causes = new HashMap<>();
 
@@ -256,6 +256,22 @@ public final class ProcStopper {
     } else {
       children.apply(proc).kill();
     }
+  }
+
+  /**
+   * Kills a proc in which a job hangs. Its exit, and those of the procs in its JVM, will say so.
+   */
+  public void killHung(ProcIncarnation proc) {
+    if (table.running(proc).isPresent() && !stops.containsKey(proc)) {
+      table.sharing(proc).forEach(each -> causes.put(each, ProcStopper::hung));
+      kill(proc);
+    }
+  }
+
+  private static ProcExit hung(ProcExit exit) {
+    return exit.outcome() instanceof Outcome.Signaled
+        ? new ProcExit(new Outcome.Hung(), exit.stderrTail(), exit.at())
+        : exit;
   }
 
   public void onKillDue(KillDue deadline) {

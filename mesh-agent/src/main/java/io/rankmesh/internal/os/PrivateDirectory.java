@@ -130,9 +130,18 @@ public final class PrivateDirectory {
 
   /** Removes all permissions of other users from a file or directory. */
   public static void restrict(Path path) throws IOException {
+    restrict(path, "rwx------");
+  }
+
+  /** Removes the permissions of other users from a file that they don't have for a directory. */
+  public static void restrictTo(Path directory, Path file) throws IOException {
+    restrict(file, ofParent(directory.resolve(file.getFileName())));
+  }
+
+  private static void restrict(Path path, String atMost) throws IOException {
     if (POSIX) {
       Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(path);
-      if (permissions.retainAll(PosixFilePermissions.fromString("rwx------"))) {
+      if (permissions.retainAll(PosixFilePermissions.fromString(atMost))) {
         Files.setPosixFilePermissions(path, permissions);
       }
     }
@@ -217,13 +226,16 @@ public final class PrivateDirectory {
       LOCKED.remove(file);
       throw e;
     }
-    boolean isLocked = channel.tryLock() != null;
     Lock lock = new Lock(file, channel);
-    if (isLocked) {
-      return Optional.of(lock);
+    boolean isLocked = false;
+    try {
+      isLocked = channel.tryLock() != null;
+      return isLocked ? Optional.of(lock) : Optional.empty();
+    } finally {
+      if (!isLocked) {
+        lock.close();
+      }
     }
-    lock.close();
-    return Optional.empty();
   }
 
   /**

@@ -16,6 +16,7 @@ import java.util.function.IntConsumer;
 /**
  * The parameters of one proc.
  *
+ * @param localRank the index of the proc among those of its world on its host
  * @param mode whether the proc joins the control plane or waits to be configured
  * @param node address of the proc's node
  * @param member the cluster member that the proc depends on: its own node or, if that is not a
@@ -32,6 +33,7 @@ import java.util.function.IntConsumer;
  */
 public record ProcSetup(
     ProcId proc,
+    int localRank,
     ProcMode mode,
     Incarnation incarnation,
     String node,

@@ -215,6 +215,7 @@ class HostStopTest extends HostTest {
             HostMessage.ReadOutput.class,
             HostMessage.AbandonOutput.class,
             HostMessage.ReadStacks.class,
+            HostMessage.KillHungProc.class,
             HostMessage.ReadUsage.class,
             HostMessage.WriteInput.class,
             HostMessage.SignalProcs.class,

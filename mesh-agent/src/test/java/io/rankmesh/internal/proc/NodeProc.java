@@ -89,6 +89,7 @@ final class NodeProc {
     ProcSetup setup =
         new ProcSetup(
             this.id,
+            0,
             mode,
             incarnation,
             node.address(),

@@ -49,7 +49,7 @@ final class WorldAcquisition implements Goal<WorldAcquisition.State, Optional<Wo
     if (state.comparison() instanceof WorldComparison.Exists exists
         && !exists.differences().isEmpty()) {
       String why =
-          "it exists, but differs from the specification; stop it first, or use it as it is with Mesh.world";
+          "it exists, but differs from the specification; use it as it is with Mesh.world, or stop it if nothing uses it";
       return new Failed<>(error(why, exists.differences()));
     }
     return state

@@ -12,11 +12,14 @@ import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.time.WallClock;
+import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueMesh;
@@ -121,6 +124,14 @@ public record WorldClient(WorldWatch watch, Router router, Optional<ServiceClien
   /** Restarts ranks, as {@link io.rankmesh.WorldSlice#restart} does. */
   public CompletableFuture<List<ProcInfo>> restart(Ranks ranks) {
     return new Rollouts(controlPlaneClient()).restart(watch, ranks, Change.Restart::new);
+  }
+
+  /** Asks the host of a proc to kill it, because a job hangs in it. Delivered at most once. */
+  public void killHung(ProcInfo proc) {
+    NodeActors.hostAgent(controlPlaneClient().system(), proc.host().orElse(proc.node()))
+        .tell(
+            new HostMessage.KillHungProc(
+                new ProcIncarnation(proc.proc(), proc.incarnation().number())));
   }
 
   /**

@@ -31,6 +31,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -76,7 +77,7 @@ public final class ProcMain {
     ApplicationClassPath.keepOpen();
     try {
       ProcEnvironment environment = ProcEnvironment.from(System.getenv());
-      List<ProcId> procs = environment.procsOfJvm(System.getenv());
+      Map<ProcId, Integer> procs = environment.procsOfJvm(System.getenv());
       if (procs.size() > 1) {
         System.setOut(framed(FileDescriptor.out));
         System.setErr(framed(FileDescriptor.err));
@@ -119,7 +120,7 @@ public final class ProcMain {
   }
 
   private static void run(
-      ActorSystem<Void> system, ProcEnvironment environment, List<ProcId> procs) {
+      ActorSystem<Void> system, ProcEnvironment environment, Map<ProcId, Integer> procs) {
     environment.variables().forEach(System::setProperty);
     CompletableFuture<Integer> exitCode = new CompletableFuture<>();
     NodeTermination termination =
@@ -128,11 +129,13 @@ public final class ProcMain {
     List<ActorRef<ProcMessage>> agents = new ArrayList<>();
     List<CompletableFuture<Integer>> codes = new ArrayList<>();
     ActorTypes types = MeshNode.actorTypes(system);
-    for (ProcId proc : procs) {
-      CompletableFuture<Integer> code = new CompletableFuture<>();
-      agents.add(ProcNode.startAgent(system, environment, types, proc, code::complete));
-      codes.add(code);
-    }
+    procs.forEach(
+        (proc, localRank) -> {
+          CompletableFuture<Integer> code = new CompletableFuture<>();
+          agents.add(
+              ProcNode.startAgent(system, environment, types, proc, localRank, code::complete));
+          codes.add(code);
+        });
     CompletableFuture<?>[] ended = codes.toArray(CompletableFuture<?>[]::new);
     CompletableFuture.anyOf(ended)
         .thenCompose(first -> AwakeClock.after(OWN_STOP_ARRIVES))

@@ -127,6 +127,7 @@ final class ProcNode {
       ProcEnvironment environment,
       ActorTypes types,
       ProcId proc,
+      int localRank,
       IntConsumer onTerminated) {
     Config config = system.settings().config();
     ProcSettings settings = ProcSettings.from(config);
@@ -147,6 +148,7 @@ final class ProcNode {
     ProcSetup setup =
         new ProcSetup(
             proc,
+            localRank,
             settings.mode(),
             new Incarnation(environment.incarnation(), uid),
             node,

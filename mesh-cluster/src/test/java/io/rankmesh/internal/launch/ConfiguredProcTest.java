@@ -50,7 +50,7 @@ class ConfiguredProcTest {
               0,
               false);
       ProcNode.startAgent(
-          system, environment, MeshNode.actorTypes(system), environment.proc(), code -> {});
+          system, environment, MeshNode.actorTypes(system), environment.proc(), 0, code -> {});
       ActorRef<ProcMessage> agent =
           ActorRefResolver.get(system).resolveActorRef(address + "/system/mesh-proc");
 

@@ -166,6 +166,13 @@ public sealed interface HostMessage extends ProtocolMessage {
       implements HostMessage {}
 
   /**
+   * Kills the process of a proc in which a job hangs, without a grace period. The exit counts as a
+   * failure. Sent once by the job's driver, without a reply; if it is lost, the job ends its
+   * attempt after another timeout. Has no effect on another incarnation.
+   */
+  record KillHungProc(ProcIncarnation proc) implements HostMessage {}
+
+  /**
    * Requests the resource usage of all procs on this host. Each control plane node sends this
    * message at intervals; the reply is {@link HostUsage}. If it is lost, a sample is missing.
    *

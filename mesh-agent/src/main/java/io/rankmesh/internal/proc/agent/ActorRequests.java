@@ -191,6 +191,7 @@ public record ActorRequests(
                   ports.id(),
                   members.base(),
                   members,
+                  setup.localRank(),
                   setup.incarnation().number(),
                   ports,
                   runtime);

@@ -64,6 +64,7 @@ public final class ServiceMember<M> {
                                 ports.id(),
                                 shape,
                                 Slice.all(shape),
+                                setup.localRank(),
                                 setup.incarnation().number(),
                                 ports,
                                 runtime))));

@@ -13,7 +13,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The identity of a child and the address of its system, as environment variables.
@@ -61,7 +60,10 @@ public record ProcEnvironment(
   /** Incarnation number of the rank; increases with every restart, so it is a fencing token. */
   public static final String INCARNATION = "MESH_INCARNATION";
 
-  /** The ranks in a JVM, separated by commas. The other variables describe the first. */
+  /**
+   * The ranks in a JVM with their local ranks, such as {@code 4:0,5:1}. The other variables
+   * describe the first.
+   */
   public static final String JVM_RANKS = "MESH_JVM_RANKS";
 
   /** Set to {@code true} after a planned restart, move or drain. */
@@ -108,16 +110,22 @@ public record ProcEnvironment(
     return environment;
   }
 
-  /** Returns the value of {@link #JVM_RANKS}. */
-  public static String text(Stream<ProcId> procs) {
-    return procs.map(proc -> proc.rank().toString()).collect(Collectors.joining(","));
+  /** Returns the value of {@link #JVM_RANKS}, given the local rank of each proc. */
+  public static String text(Map<ProcId, Integer> procs) {
+    return procs.entrySet().stream()
+        .map(proc -> proc.getKey().rank() + ":" + proc.getValue())
+        .collect(Collectors.joining(","));
   }
 
-  /** Returns the procs of this JVM, given its variables. */
-  public List<ProcId> procsOfJvm(Map<String, String> variables) {
-    return Stream.of(variables.getOrDefault(JVM_RANKS, proc.rank().toString()).split(","))
-        .map(rank -> proc.world().proc(Integer.parseInt(rank)))
-        .toList();
+  /** Returns the procs of this JVM, in order, each with its local rank. */
+  public Map<ProcId, Integer> procsOfJvm(Map<String, String> variables) {
+    Map<ProcId, Integer> procs = new LinkedHashMap<>();
+    for (String pair :
+        variables.getOrDefault(JVM_RANKS, text(Map.of(proc, localRank))).split(",", -1)) {
+      String[] ranks = pair.split(":", 2);
+      procs.put(proc.world().proc(Integer.parseInt(ranks[0])), Integer.parseInt(ranks[1]));
+    }
+    return procs;
   }
 
   private static ClusterNode host(Map<String, String> variables) {

@@ -3,6 +3,7 @@ package io.rankmesh.internal.compute.checkpoint;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.compute.CheckpointException;
 import io.rankmesh.compute.Compute.CheckpointOption;
+import io.rankmesh.internal.compute.closure.CodeServer.ProgramDigests;
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,25 +16,34 @@ import org.slf4j.LoggerFactory;
 /**
  * The checkpoint directory of a job or of a {@code Compute.map} call.
  *
- * @param provenance the digests of the program's code and inputs, keyed by a description for the
- *     user
+ * @param provenance identifies the program that uses it
  * @param acceptedChanges the values of {@code MESH_ACCEPT_CHANGE}, with which the user keeps the
  *     work of a changed program; see {@link ProvenanceFile}
  */
 public record CheckpointLocation(
     String path,
     List<CheckpointOption> options,
-    Map<String, String> provenance,
+    ProgramDigests provenance,
     List<String> acceptedChanges)
     implements MeshSerializable {
   /** The logger of the progress messages that {@code mesh run} shows. */
   private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
 
+  /** Returns the location of a program that is not identified yet. */
+  public static CheckpointLocation of(
+      Path directory, List<CheckpointOption> options, List<String> acceptedChanges) {
+    return new CheckpointLocation(
+        directory.toAbsolutePath().normalize().toString(),
+        options,
+        new ProgramDigests(Map.of(), Map.of()),
+        acceptedChanges);
+  }
+
   /**
    * Returns a copy with the digests of the program's code and inputs. {@link ProvenanceFile} uses
    * them to refuse the checkpoints of a different program.
    */
-  public CheckpointLocation withProvenance(Map<String, String> digests) {
+  public CheckpointLocation withProvenance(ProgramDigests digests) {
     return new CheckpointLocation(path, options, digests, acceptedChanges);
   }
 
@@ -55,10 +65,7 @@ public record CheckpointLocation(
   }
 
   CheckpointException unusable(IOException e) {
-    return new CheckpointException(
-        "cannot use the checkpoint directory %s: %s; check the free space and the permissions"
-            .formatted(path, e),
-        e);
+    return new CheckpointDirectory(Path.of(path)).unusable(e);
   }
 
   /**

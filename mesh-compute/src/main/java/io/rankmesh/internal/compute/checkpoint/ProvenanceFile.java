@@ -3,6 +3,7 @@ package io.rankmesh.internal.compute.checkpoint;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rankmesh.compute.CheckpointException;
+import io.rankmesh.internal.compute.closure.CodeServer.ProgramDigests.NamedDigest;
 import io.rankmesh.internal.compute.graph.Digests;
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.FileOutputStream;
@@ -11,28 +12,38 @@ import java.io.InputStream;
 import java.nio.file.CopyOption;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file that records which program has written a checkpoint directory. It is written before the
- * first checkpoint or result. All methods may block, and throw {@link CheckpointException}.
+ * The file that records which program has written the newest work in a checkpoint directory. It
+ * changes only just before a program stores work, so one that fails earlier or only reads locks out
+ * nobody. All methods may block, and throw {@link CheckpointException}.
  *
  * <p>It has a random id, and a digest for each input, which is salted with that id. The value of
  * {@code MESH_ACCEPT_CHANGE}, with which the user accepts a changed program, depends on the id too.
- * Accepting replaces the id, so each value works only once.
+ * Recording that program replaces the id, so each value works for one change.
  */
 final class ProvenanceFile {
   private static final Logger LOG = LoggerFactory.getLogger(ProvenanceFile.class);
+  private static final String NAME = "provenance";
   private static final String ID = "id";
+  private static final String ALL_VALUES = "the captured values";
+
+  /** Starts the key of one captured value. It only names a change of {@link #ALL_VALUES}. */
+  private static final String VALUE = "value ";
+
   private static final int MAX_NAMED_CHANGES = 8;
 
   private final CheckpointLocation location;
@@ -40,62 +51,104 @@ final class ProvenanceFile {
 
   ProvenanceFile(CheckpointLocation location) {
     this.location = location;
-    this.file = Path.of(location.path(), "provenance");
+    this.file = Path.of(location.path(), NAME);
   }
 
   /**
+   * How this program differs from a recorded one.
+   *
+   * @param how continues the words "a program that"
+   * @param code the value of {@code MESH_ACCEPT_CHANGE} that accepts it
+   */
+  private record Change(String how, String code) {}
+
+  /**
    * Refuses a directory that another program has produced, unless the user has accepted the change.
+   * Changes nothing.
    *
    * @param hasWork whether the directory has checkpoints or results, and so must have this file
    */
   void check(boolean hasWork) {
-    try {
-      if (hasWork || Files.exists(file)) {
-        compare();
+    if (hasWork || Files.exists(file)) {
+      changeSince(file).ifPresent(this::requireAccepted);
+    }
+  }
+
+  private void requireAccepted(Change change) {
+    if (!location.acceptedChanges().contains(change.code())) {
+      throw new CheckpointException(
+          "%s has the work of a program that %s. To read a checkpoint, use Checkpoint.latest. To start afresh, use another directory. If the other program has ended and its work is still valid, continue it with the environment variable MESH_ACCEPT_CHANGE=%s"
+              .formatted(location.path(), change.how(), change.code()));
+    }
+  }
+
+  /** Refuses a directory in which a job of another program is running, even after an acceptance. */
+  void requireNoOtherJob() {
+    for (Path staging : new CheckpointDirectory(Path.of(location.path())).running()) {
+      Optional<Change> change = changeSince(staging.resolve(NAME));
+      if (change.isPresent() && Files.exists(staging.resolve(NAME))) {
+        throw new CheckpointException(
+            "%s is in use by a running job, whose program %s. To read its checkpoints, use Checkpoint.latest. Otherwise use another directory, or wait until that job has ended"
+                .formatted(location.path(), change.get().how()));
       }
+    }
+  }
+
+  /** Records this program in the staging area of its attempt, for {@link #requireNoOtherJob}. */
+  void recordAttempt(Path staging) {
+    try {
+      write(staging.resolve(NAME), staging);
     } catch (IOException e) {
       throw location.unusable(e);
     }
   }
 
-  /** Writes the provenance file if it is missing, and checks that it matches this program. */
-  void create() {
+  /**
+   * Records this program, which is about to store work. Refuses as {@link #check} does.
+   *
+   * @param drafts where to write the file before it is renamed
+   */
+  void record(Path drafts) {
     try {
       if (Files.notExists(file)) {
-        write();
+        try {
+          write(file, drafts);
+        } catch (FileAlreadyExistsException e) {
+          LOG.debug("another program has just created {}", file, e);
+        }
       }
-    } catch (FileAlreadyExistsException e) {
-      LOG.debug("another program has just created {}", file, e);
+      Optional<Change> change = changeSince(file);
+      if (change.isPresent()) {
+        requireAccepted(change.get());
+        write(file, drafts, StandardCopyOption.ATOMIC_MOVE);
+        LOG.warn(
+            "continuing the work in {} of a program that {}", location.path(), change.get().how());
+      }
     } catch (IOException e) {
       throw location.unusable(e);
     }
-    check(true);
   }
 
-  private void compare() throws IOException {
+  private Optional<Change> changeSince(Path recorded) {
     Properties stored = new Properties();
-    if (Files.exists(file)) {
-      try (InputStream in = Files.newInputStream(file)) {
-        stored.load(in);
-      } catch (IllegalArgumentException damaged) {
-        stored.clear();
-      }
+    try (InputStream in = Files.newInputStream(recorded)) {
+      stored.load(in);
+    } catch (NoSuchFileException | IllegalArgumentException missingOrDamaged) {
+      stored.clear();
+    } catch (IOException e) {
+      throw location.unusable(e);
     }
     String id = stored.getProperty(ID, "");
     List<String> changes = changes(stored, content(id));
-    if (changes.isEmpty()) {
-      return;
+    if (changes.stream().allMatch(input -> input.startsWith(VALUE))) {
+      return Optional.empty();
     }
-    String code = "%08x".formatted((int) Digests.of((id + changes).getBytes(UTF_8)));
-    String how = id.isEmpty() ? "has left no valid " + file : "differs in " + describe(changes);
-    if (!location.acceptedChanges().contains(code)) {
-      throw new CheckpointException(
-          "%s has the work of a program that %s. If that work is still valid, run the program once with the environment variable MESH_ACCEPT_CHANGE=%s. Otherwise delete the directory, or use another one"
-              .formatted(location.path(), how, code));
-    }
-    write(StandardCopyOption.ATOMIC_MOVE);
-    LOG.warn(
-        "keeping the work in {}, although it is that of a program that {}", location.path(), how);
+    return Optional.of(
+        new Change(
+            id.isEmpty()
+                ? "has left no valid " + recorded
+                : "differs in " + describe(changes, stored),
+            "%08x".formatted((int) Digests.of((id + changes).getBytes(UTF_8)))));
   }
 
   /**
@@ -123,13 +176,25 @@ final class ProvenanceFile {
   }
 
   /**
-   * Lists changed inputs for an error message. Omits "the captured values" if it can name a
-   * specific value.
+   * Lists changed inputs for an error message. Names the captured values that differ, if it can.
    */
-  private static String describe(List<String> all) {
-    boolean namesAValue = all.stream().anyMatch(input -> input.startsWith("a captured "));
+  private String describe(List<String> all, Properties stored) {
+    List<String> values =
+        all.stream()
+            .filter(input -> input.startsWith(VALUE) && stored.containsKey(input))
+            .map(input -> location.provenance().values().get(input.substring(VALUE.length())))
+            .filter(Objects::nonNull)
+            .map(NamedDigest::name)
+            .toList();
     List<String> changes =
-        all.stream().filter(input -> !namesAValue || !input.equals("the captured values")).toList();
+        all.stream()
+            .filter(input -> !input.startsWith(VALUE))
+            .flatMap(
+                input ->
+                    input.equals(ALL_VALUES) && !values.isEmpty()
+                        ? values.stream()
+                        : Stream.of(input))
+            .toList();
     int more = changes.size() - MAX_NAMED_CHANGES;
     return more <= 0
         ? String.join(", ", changes)
@@ -139,23 +204,23 @@ final class ProvenanceFile {
   private Properties content(String id) {
     Properties content = new Properties();
     content.put(ID, id);
-    location
-        .provenance()
-        .forEach(
-            (input, digest) ->
-                content.put(input, Long.toHexString(Digests.of((id + digest).getBytes(UTF_8)))));
+    BiConsumer<String, Object> add =
+        (input, digest) ->
+            content.put(input, Long.toHexString(Digests.of((id + digest).getBytes(UTF_8))));
+    location.provenance().inputs().forEach(add);
+    location.provenance().values().forEach((key, value) -> add.accept(VALUE + key, value.digest()));
     return content;
   }
 
-  private void write(CopyOption... move) throws IOException {
+  private void write(Path target, Path drafts, CopyOption... move) throws IOException {
     String id = UUID.randomUUID().toString();
-    Path draft = file.resolveSibling("provenance-" + id);
+    Path draft = drafts.resolve(NAME + "-" + id);
     try {
       try (FileOutputStream out = new FileOutputStream(PrivateDirectory.newFile(draft).toFile())) {
         content(id).store(out, "The digests of what has produced this directory");
         out.getFD().sync();
       }
-      Files.move(draft, file, move);
+      Files.move(draft, target, move);
     } finally {
       Files.deleteIfExists(draft);
     }

@@ -109,7 +109,7 @@ public final class StoredResults {
 
     Writer() throws IOException {
       Path path = Path.of(location.path(), "map-" + UUID.randomUUID() + RESULTS);
-      provenance.create();
+      provenance.record(Path.of(location.path()));
       PrivateDirectory.newFile(path);
       this.out =
           keep(
@@ -165,6 +165,7 @@ public final class StoredResults {
       List<Reader> all = new ArrayList<>();
       List<Path> files = PrivateDirectory.list(location.create(), "map-*" + RESULTS);
       provenance.check(!files.isEmpty());
+      provenance.requireNoOtherJob();
       for (Path file : files) {
         all.add(new Reader(file));
       }

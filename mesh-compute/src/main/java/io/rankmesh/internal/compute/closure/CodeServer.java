@@ -137,6 +137,16 @@ public final class CodeServer implements Extension {
       List<StateKey> nested,
       Set<ShellVariables.Value> variables) {}
 
+  /**
+   * Identifies a program. The digests are the same in each of its runs.
+   *
+   * @param inputs the digests of its code and inputs, by a description such as {@code class Job}
+   * @param values the digest of each captured value, which only serves to name those that differ
+   */
+  public record ProgramDigests(Map<String, String> inputs, Map<String, NamedDigest> values) {
+    public record NamedDigest(String name, long digest) {}
+  }
+
   private record ProgramCode(List<Path> classPath, Map<String, Long> digests) {}
 
   private CodeServer(ActorSystem<?> system) {
@@ -269,20 +279,18 @@ public final class CodeServer implements Extension {
   }
 
   /**
-   * Returns the digests of a function, its captured values and its program's class path, keyed by a
-   * description such as {@code class Job}. They are the same in another run of the same program.
-   * May block.
+   * Returns the digests of a function, its captured values and its program's class path. May block.
    *
    * @param ofWorld the digests of the world's inputs, such as its shipped files. Those of shipped
    *     code change with each build, so they are left out if that code is on the class path.
    */
-  public Map<String, String> provenance(Prepared function, Map<String, String> ofWorld) {
-    Map<String, Long> digests =
+  public ProgramDigests provenance(Prepared function, Map<String, String> ofWorld) {
+    Provenance provenance =
         new Provenance(
-                function.codec(),
-                function.owner().getClassLoader(),
-                key -> Optional.ofNullable(initializers.get(key.id)))
-            .of(function.closure().bytes());
+            function.codec(),
+            function.owner().getClassLoader(),
+            key -> Optional.ofNullable(initializers.get(key.id)));
+    Map<String, Long> digests = provenance.of(function.closure().bytes());
     ProgramCode code = classPaths.computeIfAbsent(function.owner(), this::classPathOf);
     digests.putAll(code.digests());
     Map<String, String> all = new HashMap<>(ofWorld);
@@ -291,7 +299,7 @@ public final class CodeServer implements Extension {
       all.keySet().removeAll(List.of(shipped, shipped + "/"));
     }
     digests.forEach((input, digest) -> all.put(input, Long.toHexString(digest)));
-    return all;
+    return new ProgramDigests(all, provenance.ofValues());
   }
 
   private ProgramCode classPathOf(Class<?> owner) {

@@ -2,6 +2,7 @@ package io.rankmesh.internal.compute.closure;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rankmesh.internal.compute.closure.CodeServer.ProgramDigests.NamedDigest;
 import io.rankmesh.internal.compute.graph.Digests;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import java.lang.invoke.SerializedLambda;
@@ -10,24 +11,26 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The part of {@link CodeServer#provenance} that comes from the bytes of one function: its name,
  * its captured values, and the classes that it uses outside jars, such as those of JShell.
  */
 final class Provenance {
+  private static final Logger LOG = LoggerFactory.getLogger(Provenance.class);
+
   private final GraphCodec codec;
   private final ClassLoader loader;
   private final Function<StateKey, Optional<CodeServer.Initializer>> initializers;
   private final Map<String, Object[]> states = new HashMap<>();
   private final List<String> functions = new ArrayList<>();
-  private final List<Object> captured = new ArrayList<>();
+  private final CapturedValues captured;
   private final Set<String> classes = new HashSet<>();
 
   Provenance(
@@ -36,6 +39,7 @@ final class Provenance {
       Function<StateKey, Optional<CodeServer.Initializer>> initializers) {
     this.codec = codec;
     this.loader = loader;
+    this.captured = new CapturedValues(loader);
     this.initializers = initializers;
   }
 
@@ -43,14 +47,30 @@ final class Provenance {
     Map<String, Long> digests = new HashMap<>();
     digests.put("the captured values", digest(contents(function)));
     digests.put("the function", Digests.of(functions.toString().getBytes(UTF_8)));
-    // Also digest each value alone, to tell the user which one has changed.
-    for (Object value : List.copyOf(captured)) {
-      digests.merge("a captured " + ShellClasses.kindOf(value), digest(value), Long::sum);
-    }
     ClassDigests code = new ClassDigests(loader);
     Map<String, Long> used = code.reachableFrom(classes, inJar -> false);
     used.keySet().removeIf(name -> code.jarOf(name).isPresent());
     used.forEach((name, digest) -> digests.merge(describe(name), digest, Long::sum));
+    return digests;
+  }
+
+  /**
+   * Digests each captured value alone, to tell the user which one has changed. Call it after {@link
+   * #of}.
+   */
+  Map<String, NamedDigest> ofValues() {
+    Map<String, NamedDigest> digests = new HashMap<>();
+    for (CapturedValues.Value value : List.copyOf(captured.values())) {
+      try {
+        long digest = digest(new Object[] {value.value()});
+        digests.merge(
+            value.key(),
+            new NamedDigest(value.name(), digest),
+            (first, next) -> new NamedDigest(first.name(), first.digest() + digest));
+      } catch (IllegalArgumentException e) {
+        LOG.debug("{} is not serialized by itself", value.name(), e);
+      }
+    }
     return digests;
   }
 
@@ -73,6 +93,10 @@ final class Provenance {
           e);
     }
     classes.add(received.code().getClass().getName()); // a lambda has no file, and adds nothing
+    if (!received.code().getClass().isHidden()) {
+      captured.addFields(received.code());
+    }
+    received.variables().byName().forEach(captured::addShellVariable);
     return new Object[] {received.code(), received.variables().byName()};
   }
 
@@ -107,12 +131,10 @@ final class Provenance {
       functions.add(
           ShellClasses.withoutNumbers(
               owner + "::" + lambda.getImplMethodName() + lambda.getImplMethodSignature()));
-      Object[] values =
-          IntStream.range(0, lambda.getCapturedArgCount())
-              .mapToObj(lambda::getCapturedArg)
-              .toArray();
-      Stream.of(values).filter(Objects::nonNull).forEach(captured::add);
-      return values;
+      captured.addLambda(lambda);
+      return IntStream.range(0, lambda.getCapturedArgCount())
+          .mapToObj(lambda::getCapturedArg)
+          .toArray();
     }
     return value;
   }

@@ -141,6 +141,11 @@ public final class RankScope implements TaskContext, AutoCloseable {
   }
 
   @Override
+  public int localRank() {
+    return site.spawn.localRank();
+  }
+
+  @Override
   public String address() {
     return site.system
         .address()

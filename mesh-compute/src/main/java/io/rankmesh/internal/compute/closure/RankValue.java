@@ -112,6 +112,11 @@ final class RankValue {
     }
 
     @Override
+    public int localRank() {
+      return scope.localRank();
+    }
+
+    @Override
     public String address() {
       return scope.address();
     }

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -73,10 +73,14 @@ public final class Endpoint {
 
   private static final int PACKET_BYTES = 4 << 10;
 
-  /** The endpoints of this JVM share a quarter of its heap for their unreceived messages. */
-  private static final long ALL_BUDGETS_BYTES = Runtime.getRuntime().maxMemory() / 4;
+  /**
+   * The memory for unreceived messages that the endpoints of one job share in this JVM. Other jobs
+   * don't reduce it, or they could make this one deadlock.
+   */
+  private static final long JOB_BUDGET_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
-  private static final AtomicInteger OPEN = new AtomicInteger();
+  /** The number of open endpoints in this JVM, by job or communicator. */
+  private static final Map<String, Integer> OPEN = new ConcurrentHashMap<>();
 
   private final ProcId self;
   private final String name;
@@ -122,7 +126,7 @@ public final class Endpoint {
             self,
             isSingleThreaded,
             spawn.members().size(),
-            () -> ALL_BUDGETS_BYTES / Math.max(1, OPEN.get()),
+            () -> JOB_BUDGET_BYTES / OPEN.getOrDefault(job(), 1),
             this::signal);
     this.peers = new Peers(system, spawn, name, this::onPacket);
   }
@@ -141,16 +145,21 @@ public final class Endpoint {
       boolean isSingleThreaded) {
     Endpoint endpoint = new Endpoint(system, spawn, codec, name, isSingleThreaded);
     endpoint.peers.open();
-    OPEN.incrementAndGet();
+    OPEN.merge(endpoint.job(), 1, Integer::sum);
     Runnable withdraw = spawn.runtime().reportProgress(endpoint::progress);
     endpoint
         .peers
         .whenClosed()
         .thenRun(() -> endpoint.isClosing = true)
-        .thenRun(OPEN::decrementAndGet)
+        .thenRun(
+            () -> OPEN.computeIfPresent(endpoint.job(), (job, open) -> open == 1 ? null : open - 1))
         .thenRun(withdraw)
         .thenRun(endpoint::onClosed);
     return endpoint;
+  }
+
+  private String job() {
+    return self.world() + "/" + name;
   }
 
   public ProcId proc() {
@@ -239,6 +248,18 @@ public final class Endpoint {
           await(call, new int[] {stream.source()}, true, () -> matching.mailbox().has(stream));
           return matching.take(stream);
         });
+  }
+
+  /** Sends like {@link #send}, while making room for the packet that it then receives. */
+  Content sendReceive(Call call, int destination, Body body, int source) {
+    Stream incoming = new Stream(call.group().rank(source), call.group().id(), call.tag());
+    update(() -> matching.expect(Optional.of(incoming)));
+    try {
+      send(call, destination, false, body);
+    } finally {
+      update(() -> matching.expect(Optional.empty()));
+    }
+    return receive(call, source);
   }
 
   /** Blocks until a packet from any member of the call's group has arrived. */
@@ -348,6 +369,13 @@ public final class Endpoint {
     return locked(matching::fault);
   }
 
+  /** Returns the ranks that a blocked send or receive waits for. */
+  public RankSet awaitedRanks() {
+    return locked(
+        () ->
+            RankSet.of(matching.waits().stream().flatMapToInt(wait -> IntStream.of(wait.peers()))));
+  }
+
   /** Tells the peers that this rank will send and receive nothing more. */
   public void leave() {
     update(matching::leave);
@@ -358,7 +386,7 @@ public final class Endpoint {
   }
 
   /** Completes when the endpoint is closed. From then on, it has a {@link #fault}. */
-  CompletableFuture<Done> whenClosed() {
+  public CompletableFuture<Done> whenClosed() {
     return closed;
   }
 

@@ -213,6 +213,24 @@ public class GroupCommunicator implements Communicator {
   }
 
   @Override
+  public <T> T sendReceive(Object value, int destination, Class<T> type, int source) {
+    return sendReceive(value, destination, type, source, 0);
+  }
+
+  @Override
+  public <T> T sendReceive(Object value, int destination, Class<T> type, int source, int tag) {
+    String text =
+        "sendReceive(destination %s, %s, source %s, tag %s)"
+            .formatted(
+                member("destination", destination),
+                type.getTypeName(),
+                member("source", source),
+                tag);
+    Call call = pointToPoint(text, tag);
+    return read(call, endpoint.sendReceive(call, destination, body(value), source), type);
+  }
+
+  @Override
   public <T> Message<T> receiveAny(Class<T> type, int tag) {
     Call call = pointToPoint("receiveAny(" + type.getTypeName() + ", tag " + tag + ")", tag);
     Content content = endpoint.receiveAny(call);
@@ -260,7 +278,8 @@ public class GroupCommunicator implements Communicator {
     }
   }
 
-  private void requireOwner() {
+  /** Throws IllegalStateException if the current thread may not communicate. */
+  public void requireOwner() {
     if (owner.isPresent() && owner.get() != Thread.currentThread()) {
       throw new IllegalStateException(
           "%s: only the thread that runs the function may communicate, not %s"

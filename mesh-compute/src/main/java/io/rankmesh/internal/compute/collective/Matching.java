@@ -63,6 +63,12 @@ final class Matching {
    */
   private final Set<Stream> overdrawn = new HashSet<>();
 
+  /**
+   * The message that a {@code sendReceive} will receive after its send. It is not a {@link Wait},
+   * because the rank is not blocked on it yet, and so can't be in a deadlock through it.
+   */
+  private Optional<Stream> expected = Optional.empty();
+
   private Optional<Fault> fault = Optional.empty();
   private boolean hasLeft;
   private long lastWaitId;
@@ -176,6 +182,12 @@ final class Matching {
     return hasRoom;
   }
 
+  /** Sets or clears the message that may exceed the {@link ReceiveBudget} while this rank sends. */
+  void expect(Optional<Stream> stream) {
+    expected = stream;
+    grant();
+  }
+
   private void grant() {
     if (!hasEnded()) {
       budget.grant(stream -> isStarvedOf(stream) && overdrawn.add(stream));
@@ -183,12 +195,13 @@ final class Matching {
   }
 
   /**
-   * Returns whether a receive call is blocked on a message with this sender, group and tag, and no
-   * sender may yet exceed the buffer limit ({@link ReceiveBudget}) for that call.
+   * Returns whether a receive call needs a message with this sender, group and tag, and no sender
+   * may yet exceed the buffer limit ({@link ReceiveBudget}) for that call.
    */
   private boolean isStarvedOf(Stream stream) {
-    return waits.stream()
-        .anyMatch(wait -> wait.needs(stream) && overdrawn.stream().noneMatch(wait::needs));
+    return (expected.equals(Optional.of(stream)) && !mailbox.has(stream))
+        || waits.stream()
+            .anyMatch(wait -> wait.needs(stream) && overdrawn.stream().noneMatch(wait::needs));
   }
 
   /** Counts an outgoing packet, and returns its sequence number. */
@@ -263,7 +276,7 @@ final class Matching {
         fail(
             Fault.of(
                 self,
-                "is in a deadlock: %s%s. Check that the calls of these ranks match. If one waits in send, send less than %s MiB ahead, or raise -Xmx"
+                "is in a deadlock: %s%s. Check that the calls of these ranks match. If one waits in send, use sendReceive, send less than %s MiB ahead, or raise -Xmx"
                     .formatted(
                         String.join("; ", chain.calls()),
                         more,

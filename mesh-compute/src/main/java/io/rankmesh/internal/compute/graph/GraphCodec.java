@@ -1,5 +1,7 @@
 package io.rankmesh.internal.compute.graph;
 
+import static java.util.Objects.requireNonNullElse;
+
 import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
@@ -21,13 +23,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts object graphs to bytes and back, with the JDK's serialization. Primitive arrays, numbers
  * and strings bypass it, because it is slow for small values. Thread-safe.
  *
  * <p>Whoever writes the bytes can run code on the node that reads them. An instance therefore
- * exists only on nodes that accept code.
+ * exists only on nodes that accept code, and in programs that ask to read a checkpoint.
  */
 public final class GraphCodec {
   /** The package of the classes that JShell compiles. */
@@ -38,17 +41,32 @@ public final class GraphCodec {
   private static final byte BOX = 2;
   private static final byte STRING = 3;
 
-  private final ExtendedActorSystem system;
+  private final @Nullable ExtendedActorSystem system;
   private final ClassLoader loader;
+  private final ClassLoader fallback;
 
   /** Code that writes objects to a stream, or reads them from it. */
   public interface Use<S, T> {
     T apply(S stream) throws IOException, ReflectiveOperationException;
   }
 
-  private GraphCodec(ExtendedActorSystem system, ClassLoader loader) {
+  private GraphCodec(
+      @Nullable ExtendedActorSystem system, ClassLoader loader, ClassLoader fallback) {
     this.system = system;
     this.loader = loader;
+    this.fallback = fallback;
+  }
+
+  /**
+   * Returns a codec for the classes that {@code user} or the current thread can load. It can't read
+   * an ActorRef.
+   */
+  public static GraphCodec withoutSystem(Class<?> user) {
+    ClassLoader own = GraphCodec.class.getClassLoader();
+    return new GraphCodec(
+        null,
+        requireNonNullElse(user.getClassLoader(), own),
+        requireNonNullElse(Thread.currentThread().getContextClassLoader(), own));
   }
 
   /**
@@ -63,13 +81,13 @@ public final class GraphCodec {
           "%s can't compute: functions and their values are code, which this node refuses because %s"
               .formatted(system.address(), restriction.get()));
     }
-    return new GraphCodec(
-        (ExtendedActorSystem) Adapter.toClassic(system), system.dynamicAccess().classLoader());
+    ClassLoader loader = system.dynamicAccess().classLoader();
+    return new GraphCodec((ExtendedActorSystem) Adapter.toClassic(system), loader, loader);
   }
 
   /** Returns a codec that looks for classes in this loader first. */
   public GraphCodec withLoader(ClassLoader classes) {
-    return new GraphCodec(system, classes);
+    return new GraphCodec(system, classes, fallback);
   }
 
   /**
@@ -169,7 +187,7 @@ public final class GraphCodec {
     return withActorRefs(
         "cannot deserialize",
         () -> {
-          List<ClassLoader> loaders = List.of(loader, system.dynamicAccess().classLoader());
+          List<ClassLoader> loaders = List.of(loader, fallback);
           try (GraphInput in =
               new GraphInput(new ByteArrayInputStream(bytes, 1, bytes.length - 1), loaders)) {
             return reader.apply(in);

@@ -6,7 +6,7 @@ import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.compute.Compute.RankProcedure;
 import io.rankmesh.compute.RankContext;
 import io.rankmesh.compute.RankFunction;
-import io.rankmesh.internal.compute.checkpoint.Checkpoints;
+import io.rankmesh.internal.compute.checkpoint.Checkpointer;
 import io.rankmesh.internal.compute.closure.RankScope;
 import io.rankmesh.internal.compute.collective.Call;
 import io.rankmesh.internal.compute.collective.Endpoint;
@@ -16,6 +16,7 @@ import io.rankmesh.internal.compute.collective.GroupCommunicator;
 import io.rankmesh.internal.compute.collective.Packet;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
 import io.rankmesh.internal.compute.job.JobMember.Params;
+import io.rankmesh.topology.RankSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,8 @@ final class Attempt {
    */
   private static final Map<Key, Attempt> RUNNING = new ConcurrentHashMap<>();
 
+  private static final int MAX_FRAMES = 40;
+
   private final SpawnContext spawn;
   private final Params params;
   private final Key key;
@@ -43,7 +46,8 @@ final class Attempt {
   private final Endpoint endpoint;
   private final AtomicBoolean hasBegun = new AtomicBoolean();
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
-  private volatile @Nullable Future<?> thread;
+  private volatile @Nullable Future<?> task;
+  private volatile @Nullable Thread thread;
   private volatile boolean isInterrupted;
   private volatile Optional<Fault> ownException = Optional.empty();
 
@@ -82,12 +86,13 @@ final class Attempt {
    * Calls the job's function on a new thread, and passes its outcome to {@code onEnd} on that
    * thread.
    */
-  void start(Checkpoints.Driver driver, Consumer<Outcome> onEnd) {
+  void start(Checkpointer.Driver driver, Consumer<Outcome> onEnd) {
     RUNNING.put(key, this);
     ended.thenRun(() -> RUNNING.remove(key, this));
     Runnable call =
         () -> {
           if (hasBegun.compareAndSet(false, true)) {
+            thread = Thread.currentThread();
             try {
               onEnd.accept(run(driver));
             } finally {
@@ -95,7 +100,7 @@ final class Attempt {
             }
           }
         };
-    thread = spawn.runtime().runBlocking("its function", call);
+    task = spawn.runtime().runBlocking("its function", call);
   }
 
   /** Interrupts the function, or keeps it from beginning. */
@@ -104,7 +109,28 @@ final class Attempt {
     if (hasBegun.compareAndSet(false, true)) {
       ended.complete(Done.getInstance());
     }
-    Optional.ofNullable(thread).ifPresent(running -> running.cancel(true));
+    Optional.ofNullable(task).ifPresent(running -> running.cancel(true));
+  }
+
+  /**
+   * Returns what the running function is doing. The stack of one that waits for other ranks starts
+   * at its call of the mesh, so that ranks at the same place have equal stacks.
+   */
+  JobMember.Status status(boolean withStack) {
+    RankSet awaited = endpoint.awaitedRanks();
+    Thread running = thread;
+    List<String> frames =
+        withStack && running != null
+            ? Stream.of(running.getStackTrace()).map(StackTraceElement::toString).toList()
+            : List.of();
+    int call = frames.size() - 1;
+    while (call > 0 && !frames.get(call).contains(GroupCommunicator.class.getName())) {
+      call--;
+    }
+    return new JobMember.Status(
+        true,
+        awaited,
+        frames.stream().skip(awaited.isEmpty() ? 0 : Math.max(0, call)).limit(MAX_FRAMES).toList());
   }
 
   /**
@@ -119,7 +145,7 @@ final class Attempt {
    * Calls the job's function. If the endpoint has failed, so does the attempt, even if the function
    * has caught the exception.
    */
-  private Outcome run(Checkpoints.Driver driver) {
+  private Outcome run(Checkpointer.Driver driver) {
     try {
       byte[] result = call(driver);
       endpoint.flush(new Call(group, "the end of the function", Packet.COLLECTIVE));
@@ -133,17 +159,21 @@ final class Attempt {
     }
   }
 
-  private byte[] call(Checkpoints.Driver driver) throws Exception {
+  private byte[] call(Checkpointer.Driver driver) throws Exception {
     RankScope.Received function = site.function();
-    GroupCommunicator ranks =
-        new GroupCommunicator(endpoint, group, Optional.of(Thread.currentThread()));
-    Optional<Checkpoints> checkpoints =
-        params.job().checkpoints().map(where -> Checkpoints.open(ranks, endpoint, where, driver));
+    Optional<Checkpointer> checkpoints =
+        params.job().checkpoints().map(where -> new Checkpointer(endpoint, group, where, driver));
+    boolean hasReturned = false;
     try (RankScope scope = new RankScope(site, function)) {
+      checkpoints.ifPresent(Checkpointer::open);
       JobContext rank = new JobContext(endpoint, group, scope, params.attempt(), checkpoints);
       byte[] result = apply(function.code(), rank);
-      checkpoints.ifPresent(Checkpoints::close);
+      hasReturned = true;
       return result;
+    } finally {
+      if (checkpoints.isPresent()) {
+        checkpoints.get().close(hasReturned);
+      }
     }
   }
 

@@ -8,6 +8,7 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.ActorMesh;
+import io.rankmesh.Gathered;
 import io.rankmesh.MeshException;
 import io.rankmesh.OwnedActorMesh;
 import io.rankmesh.Reply;
@@ -29,6 +30,7 @@ import io.rankmesh.internal.compute.collective.LocationTable;
 import io.rankmesh.internal.compute.job.JobMember.Aborted;
 import io.rankmesh.internal.compute.job.JobMember.AtCheckpoint;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
+import io.rankmesh.internal.compute.job.JobMember.Status;
 import io.rankmesh.internal.error.ErrorText;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.settings.MeshProps;
@@ -39,7 +41,9 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -54,7 +58,7 @@ public final class Job {
    * The timeout of a request to a {@link JobMember}. The job repeats a request for an outcome or a
    * checkpoint that times out, so the function has no time limit.
    */
-  private static final Duration POLL = Duration.ofMinutes(10);
+  private static final Duration ASK_TIMEOUT = Duration.ofMinutes(10);
 
   /**
    * How long the job waits for all members to answer an abort, and for the control plane to confirm
@@ -84,6 +88,10 @@ public final class Job {
 
   private record DiagnosisTimedOut(int attempt) implements Command {}
 
+  private record Poll(int attempt) implements Command {}
+
+  private record Polled(int attempt, long sentNanos, Gathered<Status> answers) implements Command {}
+
   private record CannotContinue(String why) implements Command {}
 
   private record Stopped() implements Command {}
@@ -97,6 +105,7 @@ public final class Job {
   private final JobMember.Spec spec;
   private final JobState state;
   private final FailedStarts failedStarts;
+  private final Optional<HangDetector> hangs;
   private final CompletableFuture<List<byte[]>> result;
   private Optional<JobLaunch> launch = Optional.empty(); // the launch in progress
   private volatile Optional<OwnedActorMesh<JobMember.Command>> members = Optional.empty();
@@ -110,6 +119,7 @@ public final class Job {
       Timers<Command> timers,
       WorldSlice ranks,
       JobMember.Spec spec,
+      Optional<Duration> checkpointTimeout,
       CompletableFuture<List<byte[]>> result) {
     context.setLoggerName(Job.class);
     this.context = context;
@@ -122,6 +132,7 @@ public final class Job {
     List<ProcId> procs = ranks.slice().baseRanks().mapToObj(ranks.id()::proc).toList();
     this.state = new JobState(procs, spec.checkpoints().isPresent());
     this.failedStarts = new FailedStarts(FailedStarts.patience(ranks));
+    this.hangs = checkpointTimeout.map(timeout -> new HangDetector(ranks.id(), timeout));
     this.result = result;
   }
 
@@ -129,12 +140,15 @@ public final class Job {
    * Starts a job, and returns the serialized result of each rank. Cancelling the future stops the
    * job.
    */
-  public static CompletableFuture<List<byte[]>> start(WorldSlice ranks, JobMember.Spec spec) {
+  public static CompletableFuture<List<byte[]>> start(
+      WorldSlice ranks, JobMember.Spec spec, Optional<Duration> checkpointTimeout) {
     CompletableFuture<List<byte[]>> result = new CompletableFuture<>();
     Behavior<Command> job =
         Behaviors.setup(
             context ->
-                Timers.withTimers(timers -> new Job(context, timers, ranks, spec, result).start()));
+                Timers.withTimers(
+                    timers ->
+                        new Job(context, timers, ranks, spec, checkpointTimeout, result).start()));
     try {
       ranks.system().systemActorOf(job, "mesh-job-" + UUID.randomUUID(), MeshProps.DEFAULT);
     } catch (IllegalStateException terminating) {
@@ -163,6 +177,8 @@ public final class Job {
         .onMessage(Changed.class, changed -> onChanged(changed.diff()))
         .onMessage(Replied.class, this::onReplied)
         .onMessage(Checkpointed.class, this::onCheckpointed)
+        .onMessage(Poll.class, due -> poll(due.attempt()))
+        .onMessage(Polled.class, this::onPolled)
         .onMessage(AbortAnswered.class, this::onAbortAnswered)
         .onMessage(DiagnosisTimedOut.class, this::onDiagnosisTimedOut)
         .onMessage(CannotContinue.class, cannot -> fail(Optional.of(cannot.why())))
@@ -220,6 +236,8 @@ public final class Job {
     if (!result.isDone()) {
       run(ready.members(), 0);
       spec.checkpoints().ifPresent(directory -> awaitCheckpoint());
+      hangs.ifPresent(HangDetector::reset);
+      schedulePoll();
     }
     return advance();
   }
@@ -256,7 +274,7 @@ public final class Job {
     require(
         some
             .ask(Outcome.class, replyTo -> new JobMember.Run(table, replyTo))
-            .withTimeout(POLL)
+            .withTimeout(ASK_TIMEOUT)
             .stream((index, reply) -> self.tell(new Replied(attempt, firstIndex + index, reply))));
   }
 
@@ -299,7 +317,7 @@ public final class Job {
             all
                 .at(0)
                 .ask(AtCheckpoint.class, replyTo -> new JobMember.AwaitCheckpoint(known, replyTo))
-                .withTimeout(POLL)
+                .withTimeout(ASK_TIMEOUT)
                 .stream((index, reply) -> self.tell(new Checkpointed(attempt, reply))));
   }
 
@@ -316,9 +334,73 @@ public final class Job {
         spec.checkpoints().orElseThrow().logResumption("checkpoint " + at.value().number());
       }
       state.onCheckpoint(at.value().number());
+      hangs.ifPresent(HangDetector::reset);
     }
     awaitCheckpoint();
     return Behaviors.same();
+  }
+
+  private void schedulePoll() {
+    hangs.ifPresent(
+        detector ->
+            timers.startSingleTimer(Poll.class, new Poll(state.attempt()), detector.interval()));
+  }
+
+  private Behavior<Command> poll(int attempt) {
+    if (state.isRunning(attempt) && members.isPresent()) {
+      boolean withStack = hangs.orElseThrow().isDue();
+      long sentNanos = System.nanoTime();
+      require(
+          members
+              .get()
+              .ask(Status.class, replyTo -> new JobMember.GetStatus(withStack, replyTo))
+              .withTimeout(ASK_TIMEOUT)
+              .gather()
+              .thenAccept(answers -> self.tell(new Polled(attempt, sentNanos, answers))));
+    }
+    return Behaviors.same();
+  }
+
+  /** Counts a poll only if all ranks have answered, and the control plane can reach them too. */
+  private Behavior<Command> onPolled(Polled polled) {
+    if (!state.isRunning(polled.attempt())) {
+      return Behaviors.same();
+    }
+    CachedWorld copy = world.watch().state();
+    Map<Integer, Status> statuses = new HashMap<>();
+    for (int index = 0; index < ranks.slice().size(); index++) {
+      int rank = ranks.slice().baseRank(index);
+      if (polled.answers().replies().get(index) instanceof Reply.Value<Status> answer
+          && copy.rank(rank).isHealthy()) {
+        statuses.put(rank, answer.value());
+      }
+    }
+    if (statuses.size() == ranks.slice().size()) {
+      Duration took = Duration.ofNanos(System.nanoTime() - polled.sentNanos());
+      hangs.orElseThrow().onPolled(took, statuses).ifPresent(hang -> onHang(hang, copy));
+    }
+    schedulePoll();
+    return advance();
+  }
+
+  /**
+   * Has the hosts kill the ranks that hold up the job, which then recovers as from a crash. If the
+   * world would not restart them, only the job fails.
+   */
+  private void onHang(HangDetector.Hang hang, CachedWorld copy) {
+    context.getLog().warn("{}\n{}", hang.summary(), hang.stacks());
+    boolean recovers = ranks.restartsLostRanks();
+    String remedy =
+        recovers
+            ? ""
+            : "; create the world withRespawn() to resume after a hang, or allow more time";
+    state.onHang(
+        new Fault(hang.firstRank(), recovers, hang.summary() + remedy, Optional.empty()),
+        recovers && !hang.culprits().isEmpty());
+    if (recovers) {
+      hang.culprits().stream()
+          .forEach(rank -> world.killHung(copy.rank(rank).proc().orElseThrow()));
+    }
   }
 
   private void abort() {
@@ -329,7 +411,7 @@ public final class Job {
             require(
                 all
                     .ask(Aborted.class, replyTo -> new JobMember.Abort(cause, replyTo))
-                    .withTimeout(POLL)
+                    .withTimeout(ASK_TIMEOUT)
                     .stream(
                         (index, reply) -> self.tell(new AbortAnswered(attempt, index, reply)))));
     timers.startSingleTimer(new DiagnosisTimedOut(attempt), DIAGNOSIS_TIMEOUT);

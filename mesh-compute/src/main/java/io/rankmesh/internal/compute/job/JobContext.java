@@ -1,7 +1,8 @@
 package io.rankmesh.internal.compute.job;
 
+import io.rankmesh.compute.Checkpoint;
 import io.rankmesh.compute.RankContext;
-import io.rankmesh.internal.compute.checkpoint.Checkpoints;
+import io.rankmesh.internal.compute.checkpoint.Checkpointer;
 import io.rankmesh.internal.compute.closure.RankScope;
 import io.rankmesh.internal.compute.collective.Endpoint;
 import io.rankmesh.internal.compute.collective.Group;
@@ -14,14 +15,14 @@ import java.util.Optional;
 final class JobContext extends GroupCommunicator implements RankContext, RankScope.Owner {
   private final RankScope scope;
   private final int attempt;
-  private final Optional<Checkpoints> checkpoints;
+  private final Optional<Checkpointer> checkpoints;
 
   JobContext(
       Endpoint endpoint,
       Group group,
       RankScope scope,
       int attempt,
-      Optional<Checkpoints> checkpoints) {
+      Optional<Checkpointer> checkpoints) {
     super(endpoint, group, Optional.of(Thread.currentThread()));
     this.scope = scope;
     this.attempt = attempt;
@@ -36,6 +37,11 @@ final class JobContext extends GroupCommunicator implements RankContext, RankSco
   @Override
   public ProcId proc() {
     return scope.proc();
+  }
+
+  @Override
+  public int localRank() {
+    return scope.localRank();
   }
 
   @Override
@@ -60,10 +66,20 @@ final class JobContext extends GroupCommunicator implements RankContext, RankSco
 
   @Override
   public void checkpoint(Object state) {
-    checkpoints().write(state);
+    checkpoints().write(state, Optional.empty());
   }
 
-  private Checkpoints checkpoints() {
+  @Override
+  public void checkpoint(Object state, Checkpoint.FileSaver files) {
+    checkpoints().write(state, Optional.of(files));
+  }
+
+  @Override
+  public Optional<Checkpoint> lastCheckpoint() {
+    return checkpoints().last();
+  }
+
+  private Checkpointer checkpoints() {
     return checkpoints.orElseThrow(
         () ->
             new IllegalStateException(

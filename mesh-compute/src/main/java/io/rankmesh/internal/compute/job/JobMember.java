@@ -14,7 +14,7 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.compute.Compute.RankProcedure;
 import io.rankmesh.internal.compute.checkpoint.CheckpointLocation;
-import io.rankmesh.internal.compute.checkpoint.Checkpoints;
+import io.rankmesh.internal.compute.checkpoint.Checkpointer;
 import io.rankmesh.internal.compute.closure.Closure;
 import io.rankmesh.internal.compute.collective.Fault;
 import io.rankmesh.internal.compute.collective.Location;
@@ -24,6 +24,7 @@ import io.rankmesh.internal.compute.transport.TransferException;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -109,6 +110,21 @@ public final class JobMember {
    * The job's function waits for the acknowledgement, so the number survives the loss of all ranks.
    */
   record AtCheckpoint(long number) implements MeshSerializable {}
+
+  /** Asks what the job's function is doing, for the {@link HangDetector}. Answered at once. */
+  record GetStatus(boolean withStack, ActorRef<Status> replyTo) implements Command {}
+
+  /**
+   * The reply to {@link GetStatus}.
+   *
+   * @param isRunning false once the function has ended
+   * @param awaited the ranks of the world that it waits for in a collective, send or receive
+   * @param frames its stack, innermost first, if that was requested
+   */
+  record Status(boolean isRunning, RankSet awaited, List<String> frames)
+      implements MeshSerializable {
+    static final Status ENDED = new Status(false, RankSet.none(), List.of());
+  }
 
   /**
    * Aborts the job's function on this rank: makes its communication with other ranks fail, and
@@ -221,6 +237,7 @@ public final class JobMember {
         .onMessage(Prepared.class, this::onPrepared)
         .onMessage(Run.class, this::onRun)
         .onMessage(AwaitCheckpoint.class, this::onAwaitCheckpoint)
+        .onMessage(GetStatus.class, this::onGetStatus)
         .onMessage(Confirm.class, this::onConfirm)
         .onMessage(Ended.class, ended -> onEnded(ended.outcome()))
         .onMessage(Abort.class, this::onAbort)
@@ -269,7 +286,7 @@ public final class JobMember {
       ActorRef<Command> self = context.getSelf();
       attempt.endpoint().use(request.table());
       attempt.start(
-          new Checkpoints.Driver(
+          new Checkpointer.Driver(
               params.checkpoint(),
               number -> confirm(self, number),
               path -> spawn.runtime().reportCheckpoint(path.toString())),
@@ -297,6 +314,13 @@ public final class JobMember {
   private Behavior<Command> onAwaitCheckpoint(AwaitCheckpoint request) {
     checkpointRequest = Optional.of(request);
     return reportCheckpoint();
+  }
+
+  private Behavior<Command> onGetStatus(GetStatus request) {
+    request
+        .replyTo()
+        .tell(outcome.isPresent() ? Status.ENDED : attempt.status(request.withStack()));
+    return Behaviors.same();
   }
 
   private Behavior<Command> onConfirm(Confirm confirm) {

@@ -55,6 +55,8 @@ public final class JobState {
    * Why an attempt has failed, in order of precedence. An earlier kind can cause the later ones.
    */
   private enum Kind {
+    /** The job has exceeded its checkpoint timeout. */
+    HUNG,
     /** The control plane reports that a rank has crashed, or has been declared lost. */
     LOST,
     /** A rank was restarted, moved or drained. */
@@ -177,7 +179,11 @@ public final class JobState {
    * Returns whether the given attempt is still running, and the member has not returned its result.
    */
   boolean awaits(int ofAttempt, int index) {
-    return ofAttempt == attempt && phase == Phase.RUNNING && !returned.get(index);
+    return isRunning(ofAttempt) && !returned.get(index);
+  }
+
+  boolean isRunning(int ofAttempt) {
+    return ofAttempt == attempt && phase == Phase.RUNNING;
   }
 
   /** Begins the next attempt, and remembers the incarnation that each rank has in {@code world}. */
@@ -288,14 +294,26 @@ public final class JobState {
   }
 
   /**
+   * Records that the running attempt hangs.
+   *
+   * @param awaitsLoss whether a rank is being killed, whose loss will end the attempt. A second
+   *     hang ends it in any case, because the kill has then failed.
+   */
+  void onHang(Fault fault, boolean awaitsLoss) {
+    hasFault |= causes.put(Kind.HUNG, fault) != null || !awaitsLoss;
+  }
+
+  /**
    * Records the checkpoint that the attempt has found or committed. Unless the attempt has failed,
-   * clears {@link Kind#SILENT}, because a checkpoint proves that all ranks are reachable again.
+   * clears {@link Kind#SILENT} and {@link Kind#HUNG}, because a checkpoint proves that all ranks
+   * work again.
    */
   void onCheckpoint(long number) {
     hasProgressed |= number > checkpoint.orElse(number);
     checkpoint = Optional.of(number);
     if (!hasFault) {
       causes.remove(Kind.SILENT);
+      causes.remove(Kind.HUNG);
     }
   }
 

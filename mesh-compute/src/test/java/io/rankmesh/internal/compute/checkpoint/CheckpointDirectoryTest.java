@@ -1,26 +1,35 @@
 package io.rankmesh.internal.compute.checkpoint;
 
 import static io.rankmesh.testing.Waiting.get;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rankmesh.compute.Checkpoint;
+import io.rankmesh.compute.Checkpoint.FileSaver;
 import io.rankmesh.compute.CheckpointException;
-import io.rankmesh.internal.compute.checkpoint.CheckpointDirectory.Claim;
-import io.rankmesh.internal.compute.checkpoint.CheckpointDirectory.Part;
+import io.rankmesh.internal.compute.checkpoint.Manifest.Entry;
+import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.testing.SyncedFiles;
+import io.rankmesh.topology.Shape;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -28,62 +37,98 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Each test starts with checkpoints 1 and 2 of two ranks. */
 class CheckpointDirectoryTest {
+  private static final GraphCodec CODEC = GraphCodec.withoutSystem(CheckpointDirectoryTest.class);
+
   @TempDir Path root;
   private CheckpointDirectory directory;
-  private String staging;
+  private StagingArea staging;
 
   @BeforeEach
   void writeTwo() {
     directory = new CheckpointDirectory(root);
-    staging = directory.claim(2).staging();
+    staging = directory.claim();
     commit(staging, 1);
     commit(staging, 2);
   }
 
-  private Part write(String by, long number, int index) {
-    return directory.write(by, number, index, (number + " of " + index).getBytes(UTF_8));
+  /** Writes the state of a rank, and a file with the same text. */
+  private static List<Entry> write(StagingArea by, long number, int index) {
+    String text = number + " of " + index;
+    List<Entry> entries = new ArrayList<>(List.of(by.write(number, index, CODEC.serialize(text))));
+    entries.addAll(
+        by.save(
+            number,
+            index,
+            draft ->
+                Files.writeString(
+                    Files.createDirectory(draft.resolve("a b")).resolve("%" + index), text)));
+    return entries;
   }
 
-  private List<Part> writeAll(String by, long number) {
-    directory.begin(by, number);
-    return List.of(write(by, number, 0), write(by, number, 1));
+  private static Manifest writeAll(StagingArea by, long number) {
+    by.begin(number);
+    return manifest(by, number, List.of(write(by, number, 0), write(by, number, 1)));
   }
 
-  private void commit(String by, long number) {
-    directory.commit(by, number, writeAll(by, number));
+  private static Manifest manifest(StagingArea by, long number, List<List<Entry>> entries) {
+    return new Manifest(number, Shape.of(entries.size()), "0, 2", by.merge(number, entries));
   }
 
-  private List<String> read(Claim claim) {
-    return IntStream.range(0, 2)
-        .mapToObj(i -> directory.read(claim.number(), i, claim.parts().orElseThrow().get(i)))
-        .map(bytes -> new String(bytes, UTF_8))
-        .toList();
+  private static void commit(StagingArea by, long number) {
+    by.commit(writeAll(by, number));
+  }
+
+  private StoredCheckpoint last() {
+    return directory
+        .openLast(number -> new StoredCheckpoint(directory.path(number), number, CODEC))
+        .orElseThrow();
+  }
+
+  /** Returns the states of the ranks, after checking that their files agree. */
+  private static List<String> read(Checkpoint checkpoint) {
+    List<String> states =
+        IntStream.range(0, 2).mapToObj(i -> checkpoint.state(i, String.class)).toList();
+    for (int i = 0; i < 2; i++) {
+      assertThat(checkpoint.file("a b/%" + i)).hasContent(states.get(i));
+    }
+    return states;
   }
 
   private List<String> restore() {
-    return read(directory.claim(2));
+    StoredCheckpoint last = last();
+    IntStream.range(0, 3).forEach(index -> last.verifyFiles(index, 3));
+    return read(last);
+  }
+
+  private List<String> readFromOutside() {
+    try (Checkpoint latest = Checkpoint.latest(root).orElseThrow()) {
+      return read(latest);
+    }
   }
 
   private void assertDamaged(String how) {
-    assertThatThrownBy(this::restore)
-        .isInstanceOf(CheckpointException.class)
-        .hasMessageStartingWith("checkpoint 2 is damaged: ")
-        .hasMessageContainingAll(how, "delete " + root.resolve("checkpoint-2"));
+    for (ThrowingCallable reader :
+        List.<ThrowingCallable>of(this::restore, this::readFromOutside)) {
+      assertThatThrownBy(reader)
+          .isInstanceOf(CheckpointException.class)
+          .hasMessageStartingWith("checkpoint 2 is damaged: ")
+          .hasMessageContainingAll(how, "delete " + root.resolve("checkpoint-2"));
+    }
   }
 
   @Test
   @DisplayName(
       "CO-10: a checkpoint counts only when it is committed, even if all files are written")
   void ignoresUncommittedCheckpoints() {
-    directory.begin(staging, 3);
+    staging.begin(3);
     write(staging, 3, 1);
     assertThat(restore()).containsExactly("2 of 0", "2 of 1");
-    writeAll(directory.claim(2).staging(), 3);
+    writeAll(directory.claim(), 3);
     assertThat(restore()).containsExactly("2 of 0", "2 of 1");
 
-    String last = directory.claim(2).staging();
+    StagingArea last = directory.claim();
     commit(last, 3);
-    directory.release(last);
+    last.remove();
 
     assertThat(root.toFile().list()).containsExactlyInAnyOrder("checkpoint-2", "checkpoint-3");
     assertThat(restore()).containsExactly("3 of 0", "3 of 1");
@@ -92,48 +137,49 @@ class CheckpointDirectoryTest {
   @Test
   @DisplayName("CO-10: after a claim, an earlier job can neither write nor commit")
   void fencesEarlierWriters() {
-    List<Part> parts = writeAll(staging, 3);
+    Manifest manifest = writeAll(staging, 3);
 
-    directory.claim(2);
+    directory.claim();
 
     String why = "another job has taken over the directory";
-    assertThatThrownBy(() -> directory.commit(staging, 3, parts)).hasMessageContaining(why);
-    assertThatThrownBy(() -> directory.begin(staging, 3)).hasMessageContaining(why);
+    assertThatThrownBy(() -> staging.commit(manifest)).hasMessageContaining(why);
+    assertThatThrownBy(() -> staging.begin(3)).hasMessageContaining(why);
     assertThatThrownBy(() -> write(staging, 3, 0)).hasMessageContaining(why);
-    assertThatThrownBy(() -> directory.requireShared(staging)).hasMessageContaining("taken it");
+    assertThatThrownBy(() -> staging.requireShared()).hasMessageContaining("taken it");
     assertThat(restore()).containsExactly("2 of 0", "2 of 1");
   }
 
   @Test
   @DisplayName("CO-10: a claim that races with a writer finds the last checkpoint that it commits")
   void fencesARunningWriter() {
-    Claim claim = directory.claim(2);
+    StagingArea claim = directory.claim();
     for (int round = 0; round < 10; round++) {
-      Claim earlier = claim;
+      StagingArea earlier = claim;
       CompletableFuture<Void> isWriting = new CompletableFuture<>();
       CompletableFuture<Void> writer =
           CompletableFuture.runAsync(
               () ->
-                  LongStream.iterate(earlier.number() + 1, number -> number + 1)
+                  LongStream.iterate(last().number() + 1, number -> number + 1)
                       .forEach(
                           number -> {
-                            commit(earlier.staging(), number);
+                            commit(earlier, number);
                             isWriting.complete(null);
                           }));
       get(CompletableFuture.anyOf(isWriting, writer));
 
-      claim = directory.claim(2);
+      claim = directory.claim();
+      long found = last().number();
 
       assertThatThrownBy(() -> get(writer)).hasMessageContaining("another job has taken over");
-      assertThat(root.resolve("checkpoint-" + (claim.number() + 1))).doesNotExist();
-      assertThat(read(claim)).containsExactly(claim.number() + " of 0", claim.number() + " of 1");
+      assertThat(root.resolve("checkpoint-" + (found + 1))).doesNotExist();
+      assertThat(restore()).containsExactly(found + " of 0", found + " of 1");
     }
   }
 
   @Test
   @DisplayName("CO-11: each missing, truncated, extended or altered file is reported as damage")
   void reportsDamagedFiles() throws IOException {
-    for (String name : List.of("manifest", "rank-1")) {
+    for (String name : List.of("manifest", "rank-1", "files/a b/%1")) {
       Path file = root.resolve("checkpoint-2").resolve(name);
       byte[] intact = Files.readAllBytes(file);
       for (int i = 0; i < intact.length; i++) {
@@ -159,9 +205,9 @@ class CheckpointDirectoryTest {
     Path last = root.resolve("checkpoint-2");
     Files.copy(last.resolve("rank-0"), last.resolve("rank-1"), REPLACE_EXISTING);
     assertDamaged("rank-1 has the wrong checksum");
-    Files.copy(directory.file(1, 1), last.resolve("rank-1"), REPLACE_EXISTING);
+    Files.copy(root.resolve("checkpoint-1/rank-1"), last.resolve("rank-1"), REPLACE_EXISTING);
     assertDamaged("rank-1 has the wrong checksum");
-    Files.copy(directory.file(1, 0), last.resolve("rank-0"), REPLACE_EXISTING);
+    Files.copy(root.resolve("checkpoint-1/rank-0"), last.resolve("rank-0"), REPLACE_EXISTING);
     Files.copy(root.resolve("checkpoint-1/manifest"), last.resolve("manifest"), REPLACE_EXISTING);
     assertDamaged("is that of another checkpoint");
   }
@@ -169,9 +215,8 @@ class CheckpointDirectoryTest {
   @Test
   @DisplayName("CO-11: an empty checkpoint is damaged, and deleting it restores the one before it")
   void reportsAnEmptyCheckpoint() throws IOException {
-    for (String name : List.of("manifest", "rank-0", "rank-1")) {
-      Files.delete(root.resolve("checkpoint-2").resolve(name));
-    }
+    CheckpointDirectory.delete(directory.path(2));
+    Files.createDirectory(directory.path(2));
     assertDamaged("manifest is missing");
 
     Files.delete(root.resolve("checkpoint-2"));
@@ -180,14 +225,11 @@ class CheckpointDirectoryTest {
   }
 
   @Test
-  @DisplayName("CO-11: another number of ranks, and what can't be read or created, are errors")
+  @DisplayName("CO-11: what can't be read or created is an error")
   void reportsUnusableCheckpoints() throws IOException {
-    assertThatThrownBy(() -> directory.claim(3))
-        .hasMessageContaining("was written by a job of size 2, but this job has size 3");
-
     Path file = Files.createFile(root.resolve("checkpoint-3"));
     assertThatThrownBy(this::restore).hasMessageStartingWith("cannot read " + file);
-    assertThatThrownBy(() -> new CheckpointDirectory(file.resolve("below")).claim(2))
+    assertThatThrownBy(() -> new CheckpointDirectory(file.resolve("below")).claim())
         .hasMessageStartingWith("cannot use the checkpoint directory " + file);
   }
 
@@ -203,7 +245,7 @@ class CheckpointDirectoryTest {
             Files.createFile(root.resolve("manifest")),
             Files.createDirectory(root.resolve("staging-" + UUID.randomUUID())));
 
-    String next = directory.claim(2).staging();
+    StagingArea next = directory.claim();
     LongStream.rangeClosed(3, 5).forEach(number -> commit(next, number));
 
     assertThat(files).allMatch(Files::exists);
@@ -213,12 +255,18 @@ class CheckpointDirectoryTest {
   @Test
   @DisplayName("CO-10: all files are on disk before the commit, and the commit before it returns")
   void syncsBeforeAndAfterTheCommit() throws Throwable {
-    Path pending = root.resolve(staging).resolve("3");
+    Path pending = staging.path().resolve("3");
 
     assertThat(SyncedFiles.in(root, () -> commit(staging, 3)))
         .containsExactly(
             pending.resolve("rank-0"),
+            staging.drafts().resolve("3-0/a b/%0"),
+            pending.resolve("files"),
+            pending.resolve("files/a b"),
             pending.resolve("rank-1"),
+            staging.drafts().resolve("3-1/a b/%1"),
+            pending.resolve("files"),
+            pending.resolve("files/a b"),
             pending.resolve("manifest"),
             pending,
             root);
@@ -228,6 +276,15 @@ class CheckpointDirectoryTest {
   @DisplayName(
       "SY-10: a checkpoint is no more open to others than its directory, whatever the umask")
   void isAsPrivateAsItsDirectory() throws IOException {
+    staging.begin(3);
+    staging.save(
+        3,
+        0,
+        draft ->
+            Files.setPosixFilePermissions(
+                Files.createFile(draft.resolve("open")),
+                PosixFilePermissions.fromString("rw-rw-rw-")));
+
     try (Stream<Path> entries = Files.walk(root)) {
       for (Path entry : entries.toList()) {
         assertThat(Files.getPosixFilePermissions(entry))
@@ -241,12 +298,10 @@ class CheckpointDirectoryTest {
   @DisplayName(
       "CO-11: a job resumes only from the checkpoint that it has reported, or the next one")
   void acceptsOneUnreportedCheckpoint() {
-    Claim claim = directory.claim(2);
-
-    directory.requireLast(1, claim);
-    directory.requireLast(2, claim);
+    directory.requireLast(1, 2);
+    directory.requireLast(2, 2);
     for (long reported : List.of(0L, 3L)) {
-      assertThatThrownBy(() -> directory.requireLast(reported, claim))
+      assertThatThrownBy(() -> directory.requireLast(reported, 2))
           .hasMessageContaining("but finds checkpoint 2");
     }
   }
@@ -256,10 +311,105 @@ class CheckpointDirectoryTest {
   void restoresALargeState() {
     byte[] state = new byte[600_001];
     new Random(1).nextBytes(state);
-    directory.begin(staging, 3);
-    Part part = directory.write(staging, 3, 0, state);
-    directory.commit(staging, 3, List.of(part));
+    staging.begin(3);
+    staging.commit(
+        manifest(staging, 3, List.of(List.of(staging.write(3, 0, CODEC.serialize(state))))));
 
-    assertThat(Arrays.mismatch(directory.read(3, 0, part), state)).isEqualTo(-1);
+    assertThat(Arrays.mismatch(last().state(0, byte[].class), state)).isEqualTo(-1);
+  }
+
+  @Test
+  @DisplayName("CO-10: a library that creates missing directories does not undo a takeover")
+  void staysFencedWhenALibraryCreatesDirectories() {
+    staging.begin(3);
+    FileSaver library =
+        draft -> {
+          Files.writeString(draft.resolve("first"), "lost in the takeover");
+          directory.claim();
+          Files.writeString(Files.createDirectories(draft).resolve("second"), "half");
+        };
+
+    assertThatThrownBy(() -> staging.save(3, 0, library)).hasMessageContaining("taken over");
+    assertThatThrownBy(() -> staging.begin(4)).hasMessageContaining("taken over");
+  }
+
+  @Test
+  @DisplayName("CO-10: files that would not be saved as they are, are refused")
+  void refusesLinksAndFilesOfTheSameName() {
+    staging.begin(3);
+    FileSaver sameName = draft -> Files.createFile(draft.resolve("model"));
+    List<List<Entry>> both = List.of(staging.save(3, 0, sameName), staging.save(3, 1, sameName));
+
+    assertThatThrownBy(() -> staging.merge(3, both))
+        .hasMessageContainingAll("files/model", "0 and 1");
+    assertThatThrownBy(
+            () ->
+                staging.save(3, 2, draft -> Files.createSymbolicLink(draft.resolve("link"), root)))
+        .hasMessageContaining("is a symbolic link");
+  }
+
+  @Test
+  @DisplayName("CO-11: a file that was added to the saved ones is an error, unless it is empty")
+  void reportsAddedFiles() throws IOException {
+    Path added = Files.createFile(last().directory().resolve("journal"));
+    assertThat(restore()).containsExactly("2 of 0", "2 of 1");
+
+    Files.writeString(added, "a later step");
+
+    assertThatThrownBy(this::restore).hasMessageContaining(added + " was added");
+  }
+
+  @Test
+  @DisplayName("CO-15: a reader keeps its checkpoint while the job deletes it, and leaves no copy")
+  void readsADeletedCheckpoint() {
+    Path copy;
+    try (Checkpoint second = Checkpoint.latest(root).orElseThrow()) {
+      commit(staging, 3);
+      commit(staging, 4);
+
+      assertThat(directory.path(2)).doesNotExist();
+      assertThat(read(second)).containsExactly("2 of 0", "2 of 1");
+      assertThat(second.fileNames()).containsExactly("a b/%0", "a b/%1");
+      assertThatIllegalArgumentException().isThrownBy(() -> second.file("../rank-0"));
+      copy = second.directory();
+    }
+    assertThat(copy.getParent()).doesNotExist();
+  }
+
+  @Test
+  @DisplayName("CO-15: a reader whose checkpoint is deleted before it is open gets a newer one")
+  void opensANewerCheckpoint() {
+    Optional<StoredCheckpoint> opened =
+        directory.openLast(
+            number -> {
+              if (number == 2) {
+                commit(staging, 3);
+                commit(staging, 4);
+              }
+              return new StoredCheckpoint(directory.path(number), number, CODEC);
+            });
+
+    assertThat(opened.map(Checkpoint::number)).contains(4L);
+  }
+
+  @Test
+  @DisplayName("CO-15: a reader changes nothing, and refuses a directory that others can write to")
+  void onlyReads() throws IOException {
+    Map<Path, Object> before = changeTimes();
+
+    readFromOutside();
+
+    assertThat(Checkpoint.latest(root.resolve("missing"))).isEmpty();
+    assertThat(changeTimes()).isEqualTo(before);
+    Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxrwxrwx"));
+    assertThatThrownBy(this::readFromOutside).hasMessageContaining("ALLOW_OTHER_WRITERS");
+  }
+
+  private Map<Path, Object> changeTimes() throws IOException {
+    Map<Path, Object> times = new HashMap<>();
+    for (Path entry : CheckpointDirectory.tree(root)) {
+      times.put(entry, Files.getAttribute(entry, "unix:ctime"));
+    }
+    return times;
   }
 }

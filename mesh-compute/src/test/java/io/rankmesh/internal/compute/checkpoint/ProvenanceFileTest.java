@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.rankmesh.compute.CheckpointException;
+import io.rankmesh.internal.compute.closure.CodeServer.ProgramDigests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,11 @@ class ProvenanceFileTest {
 
   private ProvenanceFile of(Map<String, String> program, String... accepted) {
     return new ProvenanceFile(
-        new CheckpointLocation(directory.toString(), List.of(), program, List.of(accepted)));
+        new CheckpointLocation(
+            directory.toString(),
+            List.of(),
+            new ProgramDigests(program, Map.of()),
+            List.of(accepted)));
   }
 
   private static String refusal(ProvenanceFile file) {
@@ -36,15 +41,18 @@ class ProvenanceFileTest {
   }
 
   @Test
-  @DisplayName("CO-22: a change is named, and its code accepts that change, once")
+  @DisplayName(
+      "CO-22: a change is named, and its code accepts that change once, when the program stores work")
   void acceptsAChangeOnce() {
-    of(FIRST).create();
+    of(FIRST).record(directory);
     String refusal = refusal(of(FIXED));
     String code = code(refusal);
     assertThat(refusal).contains("class A").doesNotContain("a-1.jar");
     refusal(of(Map.of("class A", "2", "jar a-1.jar", "other"), code));
 
     of(FIXED, code).check(true);
+    of(FIRST).check(true);
+    of(FIXED, code).record(directory);
 
     of(FIXED).check(true);
     refusal(of(FIRST, code));
@@ -54,28 +62,31 @@ class ProvenanceFileTest {
   void letsAnyProgramUseADirectoryWithoutWork() {
     of(FIRST).check(false);
 
-    of(FIXED).create();
+    of(FIXED).record(directory);
 
-    assertThat(catchThrowableOfType(CheckpointException.class, of(FIRST)::create)).isNotNull();
+    assertThat(catchThrowableOfType(CheckpointException.class, () -> of(FIRST).record(directory)))
+        .isNotNull();
   }
 
   @Test
   void refusesWorkWithoutARecord() {
-    of(FIRST, code(refusal(of(FIRST)))).check(true);
+    ProvenanceFile accepted = of(FIRST, code(refusal(of(FIRST))));
+    accepted.check(true);
+    accepted.record(directory);
 
     of(FIRST).check(true);
   }
 
   @Test
   void ignoresTheNameOfAJarAndStoresOnlySaltedDigests() throws IOException {
-    of(FIRST).create();
+    of(FIRST).record(directory);
 
     of(Map.of("class A", "1", "jar a-2.jar", "secret")).check(true);
     Path file = directory.resolve("provenance");
     List<String> digests =
         Files.readAllLines(file).stream().filter(line -> !line.startsWith("#")).toList();
     Files.delete(file);
-    of(FIRST).create();
+    of(FIRST).record(directory);
 
     assertThat(Files.readString(file)).doesNotContain("secret").doesNotContain(digests);
   }
@@ -83,7 +94,7 @@ class ProvenanceFileTest {
   @Test
   @DisplayName("CO-22: a renamed variable is a change, unlike a renamed jar")
   void refusesARenamedVariable() {
-    of(Map.of("variable A", "1")).create();
+    of(Map.of("variable A", "1")).record(directory);
 
     assertThat(refusal(of(Map.of("variable B", "1")))).contains("variable A", "variable B");
   }
@@ -91,7 +102,7 @@ class ProvenanceFileTest {
   @Test
   @DisplayName("CO-22: files that have swapped their contents are not taken for renamed ones")
   void refusesSwappedFiles() {
-    of(Map.of("shipped a", "1", "shipped b", "2")).create();
+    of(Map.of("shipped a", "1", "shipped b", "2")).record(directory);
 
     assertThat(refusal(of(Map.of("shipped a", "2", "shipped b", "1"))))
         .contains("shipped a", "shipped b");
@@ -100,7 +111,7 @@ class ProvenanceFileTest {
   @Test
   @DisplayName("CO-22: a jar with a new name and new contents is not taken for a renamed one")
   void refusesAnUpgradedJar() {
-    of(Map.of("jar a-1.jar", "1")).create();
+    of(Map.of("jar a-1.jar", "1")).record(directory);
 
     assertThat(refusal(of(Map.of("jar a-2.jar", "2")))).contains("a-1.jar", "a-2.jar");
   }

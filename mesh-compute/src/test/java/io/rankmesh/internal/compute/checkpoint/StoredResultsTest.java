@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.compute.CheckpointException;
 import io.rankmesh.compute.Compute.CheckpointOption;
+import io.rankmesh.internal.compute.closure.CodeServer.ProgramDigests;
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -27,7 +28,11 @@ class StoredResultsTest {
 
   private StoredResults open(Map<String, String> provenance, CheckpointOption... options) {
     return new StoredResults(
-        new CheckpointLocation(directory.toString(), List.of(options), provenance, List.of()));
+        new CheckpointLocation(
+            directory.toString(),
+            List.of(options),
+            new ProgramDigests(provenance, Map.of()),
+            List.of()));
   }
 
   /** Stores the index of each item as its result, in this order. */

@@ -181,6 +181,21 @@ class MatchingTest {
     assertThat(ofAnotherTag.getAsBoolean()).isFalse();
   }
 
+  @Test
+  @DisplayName("CO-7: sendReceive makes room for its own message, and for no second one")
+  void admitsAnExpectedMessage() {
+    reserve(1, 7);
+    BooleanSupplier first = reserve(2, 0);
+    assertThat(first.getAsBoolean()).isFalse();
+
+    ranks.get(0).expect(Optional.of(new Stream(2, "", 0)));
+    arrive(0, 2);
+    BooleanSupplier second = reserve(2, 0);
+
+    assertThat(first.getAsBoolean()).isTrue();
+    assertThat(second.getAsBoolean()).isFalse();
+  }
+
   private Wait receiveAny(int tag) {
     Call call = new Call(Group.of(RANKS, 0), "receiveAny", tag);
     return ranks.get(0).begin(call, new int[] {1, 2}, true, () -> false, 0);

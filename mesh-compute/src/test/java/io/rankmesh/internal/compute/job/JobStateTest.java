@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /** A job with two members. */
 class JobStateTest {
   private static final Fault LINK_FAILED = Fault.lost(PROCS.get(1), "the link failed");
+  private static final Fault HUNG = new Fault(1, true, "w[1] hangs", Optional.empty());
   private static final Fault THREW = Fault.threw(PROCS.get(0), new EOFException());
   private static final ProcHealth GIVEN_UP = new ProcHealth.Expired(Optional.empty(), true);
 
@@ -81,6 +82,34 @@ class JobStateTest {
     answersAbort(1);
     assertThat(phase()).isEqualTo(ABORTING);
     job.onDiagnosisTimedOut(job.attempt());
+  }
+
+  @Test
+  @DisplayName("CO-17: a hang is the cause of the loss that follows it")
+  void waitsForTheLossOfAHangingRank() {
+    job.onHang(HUNG, true);
+    assertThat(phase()).isEqualTo(RUNNING);
+
+    endSecondRank(KILLED);
+
+    assertThat(phase()).isEqualTo(STARTING);
+    assertThat(cause()).isEqualTo(HUNG.text());
+  }
+
+  @Test
+  @DisplayName(
+      "CO-17: a second hang without a checkpoint ends the attempt, although no rank is lost")
+  void abortsIfTheKillHasFailed() {
+    job.onHang(HUNG, true);
+    job.onCheckpoint(1);
+    job.onHang(HUNG, true);
+    assertThat(phase()).isEqualTo(RUNNING);
+
+    job.onHang(HUNG, true);
+
+    answersAbort(0);
+    answersAbort(1);
+    assertThat(phase()).isEqualTo(STARTING);
   }
 
   @Test

@@ -100,7 +100,7 @@ class WorldCreationTest {
             refused ->
                 assertThat(refused.refusal().toString())
                     .isEqualTo(
-                        "world train: it already exists; stop it first, or choose another name"));
+                        "world train: it already exists; choose another name, or stop it if nothing uses it"));
     assertThat(scene.snapshot(TRAIN)).isEqualTo(before);
     assertThat(scene.effects()).isEmpty();
   }

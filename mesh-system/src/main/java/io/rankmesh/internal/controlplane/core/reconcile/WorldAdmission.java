@@ -106,7 +106,7 @@ public record WorldAdmission(MeshState state) {
       return tooLarge;
     }
     if (state.converging(id).isPresent()) {
-      return refuse(id, "it already exists", "stop it first, or choose another name");
+      return refuse(id, "it already exists", "choose another name, or stop it if nothing uses it");
     }
     return state
         .world(id)

@@ -1,0 +1,140 @@
+package io.rankmesh.internal.compute.checkpoint;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static java.util.Objects.requireNonNull;
+
+import io.rankmesh.compute.Checkpoint;
+import io.rankmesh.compute.CheckpointException;
+import io.rankmesh.compute.Compute.CheckpointOption;
+import io.rankmesh.internal.compute.checkpoint.Manifest.Entry;
+import io.rankmesh.internal.compute.checkpoint.Manifest.Sink;
+import io.rankmesh.internal.compute.graph.GraphCodec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A checkpoint for a reader outside its job, which may delete it at any time. The reader opens all
+ * files at once, because an open file outlives its name. Libraries need a name, so they get a copy.
+ */
+public final class PinnedCheckpoint extends StoredCheckpoint {
+  private static final Logger LOG = LoggerFactory.getLogger(PinnedCheckpoint.class);
+
+  private final Map<String, FileChannel> channels = new HashMap<>();
+  private final Set<String> copied = new HashSet<>();
+  private @Nullable Path copies; // null until the first copy
+  private volatile boolean isClosed;
+
+  private PinnedCheckpoint(Path path, long number, GraphCodec codec) {
+    super(path, number, codec);
+    for (Entry entry : manifest().entries()) {
+      Path file = path.resolve(entry.name());
+      try {
+        if (!entry.isDirectory()) {
+          channels.put(entry.name(), FileChannel.open(file));
+        }
+      } catch (IOException e) {
+        close();
+        throw unreadable(file, e);
+      }
+    }
+  }
+
+  /**
+   * Implements {@link Checkpoint#latest}.
+   *
+   * @param caller a class whose loader has the classes of the states
+   */
+  public static Optional<Checkpoint> latest(
+      Path directory, List<CheckpointOption> options, Class<?> caller) {
+    if (Files.notExists(directory)) {
+      return Optional.empty();
+    }
+    CheckpointDirectory files =
+        new CheckpointDirectory(CheckpointLocation.of(directory, options, List.of()).create());
+    GraphCodec codec = GraphCodec.withoutSystem(caller);
+    return files.openLast(number -> new PinnedCheckpoint(files.path(number), number, codec));
+  }
+
+  @Override
+  Entry scan(String name, Sink sink) throws IOException {
+    requireOpen();
+    return Entry.scan(name, requireNonNull(channels.get(name)), sink);
+  }
+
+  private void requireOpen() {
+    if (isClosed) {
+      throw new IllegalStateException(path() + " has been closed; open it with Checkpoint.latest");
+    }
+  }
+
+  @Override
+  synchronized Path locate(List<Entry> parts) {
+    requireOpen();
+    try {
+      if (copies == null) {
+        copies = Files.createTempDirectory("rankmesh-checkpoint-");
+      }
+      for (Entry entry : parts) {
+        Path copy = copies.resolve(entry.name());
+        Files.createDirectories(entry.isDirectory() ? copy : requireNonNull(copy.getParent()));
+        if (!entry.isDirectory() && !copied.contains(entry.name())) {
+          copy(entry, copy);
+          copied.add(entry.name());
+        }
+      }
+      return copies;
+    } catch (IOException | UncheckedIOException e) {
+      throw new CheckpointException(
+          "cannot copy the files of %s to %s: %s; set -Djava.io.tmpdir to a directory with room for them"
+              .formatted(path(), System.getProperty("java.io.tmpdir"), e),
+          e);
+    }
+  }
+
+  private void copy(Entry entry, Path target) throws IOException {
+    try (FileChannel out = FileChannel.open(target, CREATE, TRUNCATE_EXISTING, WRITE)) {
+      read(entry, chunk -> write(chunk, out));
+    }
+  }
+
+  /** Throws an unchecked exception, so that a failed write is not reported as a failed read. */
+  private static void write(ByteBuffer chunk, FileChannel out) {
+    try {
+      while (chunk.hasRemaining()) {
+        out.write(chunk);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    for (FileChannel channel : channels.values()) {
+      try {
+        channel.close();
+      } catch (IOException e) {
+        LOG.debug("cannot close a file of {}", path(), e);
+      }
+    }
+    if (copies != null) {
+      CheckpointDirectory.delete(copies);
+    }
+  }
+}
