@@ -5,6 +5,7 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.testkit.TestMesh.InjectedFailure;
 
 /**
  * An actor whose start makes the next actor on its rank to receive a message throw {@link

@@ -11,6 +11,7 @@ import akka.dispatch.UnboundedMailbox;
 import com.typesafe.config.Config;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.proc.lifecycle.MailboxMarker;
+import io.rankmesh.testkit.TestMesh.InjectedFailure;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import scala.Option;

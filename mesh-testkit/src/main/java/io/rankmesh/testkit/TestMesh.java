@@ -342,4 +342,13 @@ public final class TestMesh implements AutoCloseable {
     paused.values().forEach(Runnable::run);
     local.close();
   }
+
+  /** The exception that {@link #failNext} makes an actor throw. */
+  public static final class InjectedFailure extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    InjectedFailure() {
+      super("requested by TestMesh.failNext");
+    }
+  }
 }

@@ -11,6 +11,7 @@ import io.rankmesh.compute.Compute.CheckpointOption;
 import io.rankmesh.internal.compute.checkpoint.Manifest.Entry;
 import io.rankmesh.internal.compute.checkpoint.Manifest.Sink;
 import io.rankmesh.internal.compute.graph.GraphCodec;
+import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -87,7 +88,7 @@ public final class PinnedCheckpoint extends StoredCheckpoint {
     requireOpen();
     try {
       if (copies == null) {
-        copies = Files.createTempDirectory("rankmesh-checkpoint-");
+        copies = TemporaryFiles.newDirectory("rankmesh-checkpoint-");
       }
       for (Entry entry : parts) {
         Path copy = copies.resolve(entry.name());
