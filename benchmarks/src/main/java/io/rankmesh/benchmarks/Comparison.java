@@ -16,12 +16,15 @@ final class Comparison {
   private static final String WORKLOAD =
       "./mesh run --port=0 %s --main io.rankmesh.benchmarks.Workload benchmarks/target/classes %d";
 
+  private static final String ON_SOCKETS = "--driver-option=-Dmesh.link.advanced.shared-memory=";
+
   private static final List<Contestant> CONTESTANTS =
       List.of(
           new Contestant("one shared JVM", WORKLOAD.formatted("", 4)),
           new Contestant("two JVMs", WORKLOAD.formatted("", 2)),
           new Contestant("a JVM per rank", WORKLOAD.formatted("", 1)),
-          new Contestant("the same without TLS", WORKLOAD.formatted("--insecure", 1)),
+          new Contestant("the same as between machines", WORKLOAD.formatted(ON_SOCKETS, 1)),
+          new Contestant("and without TLS", WORKLOAD.formatted(ON_SOCKETS + " --insecure", 1)),
           new Contestant("Spark", "benchmarks/peers/spark.sh"),
           new Contestant("Monarch", "python3 -B benchmarks/peers/monarch_calls.py"),
           new Contestant("Ray", "python3 -B benchmarks/peers/ray_calls.py"),

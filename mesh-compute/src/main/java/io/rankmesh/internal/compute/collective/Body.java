@@ -2,7 +2,7 @@ package io.rankmesh.internal.compute.collective;
 
 import io.rankmesh.internal.compute.graph.Primitive;
 import io.rankmesh.internal.compute.transport.ArrayPool;
-import java.lang.reflect.Array;
+import io.rankmesh.internal.compute.transport.Elements;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -11,10 +11,11 @@ import java.util.function.Consumer;
  * The payload of a packet between ranks, as a function that writes it into a buffer. Deferring the
  * write saves a copy of an array.
  *
- * @param size number of bytes that {@code writer} puts into a buffer
- * @param shared the source array, if a rank in the same JVM may receive it without a copy
+ * @param size number of bytes that {@code writer} puts into a buffer, or that the elements have
+ * @param elements an array that travels as it is, in place of anything that {@code writer} would
+ *     write
  */
-record Body(long size, Consumer<ByteBuffer> writer, Optional<Object> shared) {
+record Body(long size, Consumer<ByteBuffer> writer, Optional<Elements> elements) {
   /**
    * The size limit of {@link #toBuffer}, in bytes. Not all JVMs can allocate an array of a full 2
    * GiB.
@@ -35,25 +36,9 @@ record Body(long size, Consumer<ByteBuffer> writer, Optional<Object> shared) {
     return new Body((long) count * type.bytes(), out -> type.pack(array, from, count, out));
   }
 
-  /**
-   * Returns a body that passes its array to a rank in the same JVM without a copy. The array must
-   * not be the user's, and the sender must not change it afterwards.
-   */
-  static Body shared(Primitive type, Object array) {
-    Body elements = of(type, array, 0, Array.getLength(array));
-    return new Body(elements.size, elements.writer, Optional.of(array));
-  }
-
-  /**
-   * Like {@link #shared(Primitive, Object)}, but writing the body returns the array to the {@link
-   * ArrayPool}. Write it at most once.
-   */
-  static Body owning(Primitive type, Object array) {
-    Body elements = shared(type, array);
-    return new Body(
-        elements.size,
-        elements.writer.andThen(out -> ArrayPool.release(type, array)),
-        elements.shared);
+  /** Returns a body that consists of an array, which must not be the user's. */
+  static Body of(Elements elements) {
+    return new Body(elements.bytes(), out -> {}, Optional.of(elements));
   }
 
   Body followedBy(Body next) {

@@ -5,6 +5,7 @@ import io.rankmesh.compute.Op;
 import io.rankmesh.compute.RankException;
 import io.rankmesh.internal.compute.collective.Packet.Content;
 import io.rankmesh.internal.compute.graph.Primitive;
+import io.rankmesh.internal.compute.transport.Elements;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.lang.reflect.Array;
@@ -189,7 +190,7 @@ public final class Collective {
   /** Reduces an array in place on all ranks. */
   void allReduce(Primitive type, Object array, Op op) {
     int[] bounds = evenBounds(array);
-    if (!reduceScatter(type, array, bounds, op)) {
+    if (!reduceInPlace(type, array, bounds, op)) {
       new Ring(endpoint, call, type, array, bounds).allGather();
     }
   }
@@ -200,7 +201,7 @@ public final class Collective {
    */
   void reduce(Primitive type, Object array, Op op, int root) {
     int[] bounds = evenBounds(array);
-    if (!reduceScatter(type, array, bounds, op)) {
+    if (!reduceInPlace(type, array, bounds, op)) {
       new Ring(endpoint, call, type, array, bounds).gather(root);
     }
   }
@@ -210,26 +211,48 @@ public final class Collective {
    * {@code bounds}. Returns true if the array is small, in which case each rank has the whole
    * result.
    */
-  boolean reduceScatter(Primitive type, Object array, int[] bounds, Op op) {
-    int length = Array.getLength(array);
-    if ((long) length * type.bytes() > SMALL_BYTES) {
-      barrier();
-      new Ring(endpoint, call, type, array, bounds).reduceScatter(op);
-      return false;
+  private boolean reduceInPlace(Primitive type, Object array, int[] bounds, Op op) {
+    if (isSmall(type, array)) {
+      System.arraycopy(reduceSmall(type, array, op), 0, array, 0, Array.getLength(array));
+      return true;
     }
+    barrier();
+    new Ring(endpoint, call, type, array, bounds).reduceScatter(op, array, bounds[group.index()]);
+    return false;
+  }
+
+  /** Returns this rank's range of the reduced arrays of all ranks, which do not change. */
+  Object reduceScatter(Primitive type, Object array, int[] bounds, Op op) {
+    int from = bounds[group.index()];
+    int to = bounds[group.index() + 1];
+    if (isSmall(type, array)) {
+      return Ranges.copy(reduceSmall(type, array, op), from, to);
+    }
+    Object block = type.newArray(to - from);
+    barrier();
+    new Ring(endpoint, call, type, array, bounds).reduceScatter(op, block, 0);
+    return block;
+  }
+
+  private static boolean isSmall(Primitive type, Object array) {
+    return (long) Array.getLength(array) * type.bytes() <= SMALL_BYTES;
+  }
+
+  /** Returns the reduced arrays of all ranks, in an array that must not be changed. */
+  private Object reduceSmall(Primitive type, Object array, Op op) {
+    int length = Array.getLength(array);
     // Work on copies. Ranks in this JVM get each partial result by reference, so it must never
     // change.
     Fold<Object> fold =
         new Fold<>(
-            partial -> Body.shared(type, partial),
-            content -> content.takeElements(type),
+            partial -> Body.of(new Elements(type, partial, false)),
+            content -> content.elements().orElseThrow().array(),
             (left, right) -> {
               Object partial = Ranges.copy(left, 0, length);
               type.combine(op, partial, right, length);
               return partial;
             });
-    System.arraycopy(exchange(Ranges.copy(array, 0, length), fold), 0, array, 0, length);
-    return true;
+    return exchange(Ranges.copy(array, 0, length), fold);
   }
 
   private Ring ring(Primitive type, Object array) {

@@ -139,14 +139,11 @@ public class GroupCommunicator implements Communicator {
   @Override
   public <A> A reduceScatter(A array, int[] counts, Op op) {
     requireOneForEach("counts", counts.length);
-    Operand operand = Operand.ofArray(array, op).copy();
+    Operand operand = Operand.ofArray(array, op);
     int[] bounds = Ranges.bounds(operand.length(), counts);
     return collective(
         "reduceScatter(" + operand + ", counts " + Arrays.toString(counts) + ", " + op + ")",
-        collective -> {
-          collective.reduceScatter(operand.type(), operand.array(), bounds, op);
-          return Ranges.copy(operand.array(), bounds[index()], bounds[index() + 1]);
-        });
+        collective -> collective.reduceScatter(operand.type(), operand.array(), bounds, op));
   }
 
   @Override

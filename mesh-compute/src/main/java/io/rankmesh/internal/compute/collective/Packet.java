@@ -2,8 +2,7 @@ package io.rankmesh.internal.compute.collective;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rankmesh.internal.compute.graph.Primitive;
-import io.rankmesh.internal.compute.transport.ArrayPool;
+import io.rankmesh.internal.compute.transport.Elements;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -11,11 +10,9 @@ import java.util.Optional;
  * A message between two {@linkplain Endpoint endpoints}. It shares no memory with the user's data,
  * so a rank in the same JVM can receive the object itself.
  *
- * @param bytes the serialized header, followed by the payload if {@code shared} is empty
- * @param shared a payload that is {@linkplain Body#shared passed by reference}, and serialized only
- *     if the packet leaves the JVM
+ * @param bytes the serialized header, followed by the payload unless that is in {@code elements}
  */
-public record Packet(byte[] bytes, Optional<Body> shared) {
+public record Packet(byte[] bytes, Optional<Elements> elements) {
   /**
    * The tag that marks a packet as part of a collective. It can't clash with the tags of user
    * messages, which are never negative.
@@ -38,40 +35,12 @@ public record Packet(byte[] bytes, Optional<Body> shared) {
    *
    * @param number position in its {@link Sequence}, from 0
    * @param call the collective that its sender is in, if the receiver is to check it; else empty
-   * @param shared the sender's own array, in place of the body
+   * @param elements an array in place of the body; within a JVM, the sender's own
    */
-  record Content(Stream stream, int number, String call, ByteBuffer body, Optional<Object> shared) {
+  record Content(
+      Stream stream, int number, String call, ByteBuffer body, Optional<Elements> elements) {
     Content withoutBody() {
       return new Content(stream, number, call, ByteBuffer.allocate(0), Optional.empty());
-    }
-
-    /**
-     * Returns the packet's payload as a primitive array, which may be the sender's own. Do not read
-     * {@code body} afterwards, because its buffer may be reused.
-     */
-    Object takeElements(Primitive type) {
-      return shared.orElseGet(
-          () -> {
-            int count = body.remaining() / type.bytes();
-            Object array = ArrayPool.acquire(type, count);
-            copyTo(type, array, 0, count);
-            release(type);
-            return array;
-          });
-    }
-
-    void copyTo(Primitive type, Object array, int from, int count) {
-      shared.ifPresentOrElse(
-          elements -> System.arraycopy(elements, 0, array, from, count),
-          () -> type.unpack(body.duplicate(), array, from, count));
-    }
-
-    /** Recycles the memory of a packet whose sender has kept no reference to it. */
-    @SuppressWarnings("ByteBufferBackingArray") // the whole array is released, with the header
-    void release(Primitive type) {
-      shared.ifPresentOrElse(
-          elements -> ArrayPool.release(type, elements),
-          () -> ArrayPool.release(Primitive.BYTE, body.array()));
     }
   }
 
@@ -96,15 +65,8 @@ public record Packet(byte[] bytes, Optional<Body> shared) {
               out.putInt(group.length).put(group);
               out.putInt(text.length).put(text);
             });
-    return body.shared().isPresent()
-        ? new Packet(header.toBuffer().array(), Optional.of(body))
-        : new Packet(header.followedBy(body).toBuffer().array(), Optional.empty());
-  }
-
-  byte[] serialize() {
-    return shared
-        .map(body -> Body.of(ByteBuffer.wrap(bytes)).followedBy(body).toBuffer().array())
-        .orElse(bytes);
+    Body bytes = body.elements().isPresent() ? header : header.followedBy(body);
+    return new Packet(bytes.toBuffer().array(), body.elements());
   }
 
   /** Returns the rank of its sender. */
@@ -119,8 +81,7 @@ public record Packet(byte[] bytes, Optional<Body> shared) {
     int number = in.getInt();
     String group = text(in);
     String call = text(in);
-    return new Content(
-        new Stream(source, group, tag), number, call, in.slice(), shared.flatMap(Body::shared));
+    return new Content(new Stream(source, group, tag), number, call, in.slice(), elements);
   }
 
   private String text(ByteBuffer in) {

@@ -11,6 +11,7 @@ import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.internal.compute.graph.Primitive;
 import io.rankmesh.internal.compute.transport.ArrayPool;
 import io.rankmesh.internal.compute.transport.Connections;
+import io.rankmesh.internal.compute.transport.Elements;
 import io.rankmesh.internal.compute.transport.TransferException;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;
@@ -153,8 +154,8 @@ final class Peers implements Connections.Receiver {
   }
 
   @Override
-  public byte @Nullable [] receive(long sender, byte[] bytes) {
-    return accept(sender, new Packet(bytes, Optional.empty())) ? Connections.NO_BYTES : null;
+  public byte @Nullable [] receive(long sender, byte[] bytes, Optional<Elements> elements) {
+    return accept(sender, new Packet(bytes, elements)) ? Connections.NO_BYTES : null;
   }
 
   /**
@@ -265,13 +266,13 @@ final class Peers implements Connections.Receiver {
       Consumer<TransferException> onFailure =
           failure -> explain(failure).thenApply(Optional::of).thenAccept(outcome);
       if (!(connections.receiver(to.id()) instanceof Peers sibling)) {
-        byte[] frame = packet.serialize();
+
         connections
-            .send(to.address(), to.id(), id, frame)
+            .send(to.address(), to.id(), id, packet.bytes(), packet.elements())
             .whenComplete(
                 (response, failure) -> {
                   if (failure == null) {
-                    ArrayPool.release(Primitive.BYTE, frame);
+                    ArrayPool.release(Primitive.BYTE, packet.bytes());
                     outcome.accept(Optional.empty());
                   } else {
                     onFailure.accept((TransferException) failure);

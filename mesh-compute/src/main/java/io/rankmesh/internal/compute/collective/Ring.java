@@ -1,9 +1,9 @@
 package io.rankmesh.internal.compute.collective;
 
 import io.rankmesh.compute.Op;
-import io.rankmesh.internal.compute.collective.Packet.Content;
 import io.rankmesh.internal.compute.graph.Primitive;
 import io.rankmesh.internal.compute.transport.ArrayPool;
+import io.rankmesh.internal.compute.transport.Elements;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
@@ -24,12 +24,6 @@ final class Ring {
    * the previous rank.
    */
   private static final int WINDOW = 4;
-
-  /**
-   * The maximum number of bytes of the array that one packet carries. It leaves room for a header,
-   * so that the whole packet fits into a pooled array.
-   */
-  private static final int SEGMENT_BYTES = ArrayPool.MAX_BYTES - (4 << 10);
 
   private static final int NOBODY = -1;
 
@@ -54,28 +48,37 @@ final class Ring {
     this.bounds = bounds;
     int longest =
         IntStream.range(0, group.size()).map(i -> bounds[i + 1] - bounds[i]).reduce(1, Math::max);
-    this.segment = Math.min(longest, SEGMENT_BYTES / type.bytes());
+    this.segment = Math.min(longest, ArrayPool.MAX_BYTES / type.bytes());
   }
 
   /** A range of the array's elements that is sent as one packet. */
   private record Segment(int from, int count) {}
 
-  /** Reduces the arrays of all ranks, and leaves block i of the result on rank i. */
-  void reduceScatter(Op op) {
+  /**
+   * Reduces the arrays of all ranks, and gives rank i block i of the result.
+   *
+   * @param result gets the block at {@code offset}; may be the array itself
+   */
+  void reduceScatter(Op op, Object result, int offset) {
+    int start = bounds[group.index()];
+    if (group.size() == 1) {
+      System.arraycopy(array, start, result, offset, bounds[1] - start);
+    }
     Object own = ArrayPool.acquire(type, segment);
     circulate(
         -1,
         (step, part) -> {
-          Object partial = step == 0 ? copy(part) : receive(group.shifted(-1)).takeElements(type);
+          Elements partial = step == 0 ? copy(part) : receive(group.shifted(-1));
           if (step > 0) {
             System.arraycopy(array, part.from(), own, 0, part.count());
-            type.combine(op, partial, own, part.count());
+            type.combine(op, partial.array(), own, part.count());
           }
           if (step < group.size() - 1) {
-            send(group.shifted(1), Body.owning(type, partial));
+            send(group.shifted(1), partial);
           } else {
-            System.arraycopy(partial, 0, array, part.from(), part.count());
-            ArrayPool.release(type, partial);
+            System.arraycopy(
+                partial.array(), 0, result, offset + part.from() - start, part.count());
+            partial.release();
           }
         });
     ArrayPool.release(type, own);
@@ -96,14 +99,14 @@ final class Ring {
         (step, part) -> {
           boolean passesOn = step < group.size() - 1 && group.shifted(1) != root;
           if (step > 0 && group.index() != root) {
-            Content received = store(group.shifted(-1), part);
+            Elements received = store(group.shifted(-1), part);
             if (passesOn) {
-              forward(received);
+              send(group.shifted(1), received);
             } else {
-              received.release(type);
+              received.release();
             }
           } else if (passesOn) {
-            send(group.shifted(1), Body.owning(type, copy(part)));
+            send(group.shifted(1), copy(part));
           }
         });
   }
@@ -156,44 +159,34 @@ final class Ring {
 
   private void sendBlock(int peer, int block) {
     for (int i = 0; i < segments(block); i++) {
-      Segment part = segment(block, i);
-      send(peer, Body.of(type, array, part.from(), part.count()));
+      send(peer, copy(segment(block, i)));
     }
   }
 
   private void storeBlock(int peer, int block) {
     for (int i = 0; i < segments(block); i++) {
-      store(peer, segment(block, i)).release(type);
+      store(peer, segment(block, i)).release();
     }
   }
 
-  private Content store(int peer, Segment part) {
-    Content received = receive(peer);
-    received.copyTo(type, array, part.from(), part.count());
+  private Elements store(int peer, Segment part) {
+    Elements received = receive(peer);
+    System.arraycopy(received.array(), 0, array, part.from(), part.count());
     return received;
   }
 
-  private Object copy(Segment part) {
+  private Elements copy(Segment part) {
     Object copy = ArrayPool.acquire(type, part.count());
     System.arraycopy(array, part.from(), copy, 0, part.count());
-    return copy;
+    return new Elements(type, copy, true);
   }
 
-  private void forward(Content received) {
-    if (received.shared().isPresent()) {
-      send(group.shifted(1), Body.owning(type, received.shared().get()));
-    } else {
-      send(group.shifted(1), Body.of(received.body()));
-      received.release(type);
-    }
+  private void send(int peer, Elements elements) {
+    endpoint.send(call, peer, false, Body.of(elements));
   }
 
-  private void send(int peer, Body body) {
-    endpoint.send(call, peer, false, body);
-  }
-
-  private Content receive(int peer) {
-    return endpoint.receive(call, peer);
+  private Elements receive(int peer) {
+    return endpoint.receive(call, peer).elements().orElseThrow();
   }
 
   private int segments(int block) {

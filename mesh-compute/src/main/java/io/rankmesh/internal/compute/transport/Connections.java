@@ -14,6 +14,7 @@ import io.rankmesh.topology.ProcId;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
@@ -62,7 +63,7 @@ public final class Connections implements Extension {
      * Handles an incoming frame, and returns the response for its sender, or null to refuse the
      * frame. Must not block.
      */
-    byte @Nullable [] receive(long sender, byte[] bytes);
+    byte @Nullable [] receive(long sender, byte[] bytes, Optional<Elements> elements);
   }
 
   private Connections(ActorSystem<?> system) {
@@ -153,11 +154,17 @@ public final class Connections implements Extension {
    *     completes on a thread of the connection, so its continuations must not block.
    */
   public CompletableFuture<byte[]> send(String to, long receiver, long sender, byte[] bytes) {
+    return send(to, receiver, sender, bytes, Optional.empty());
+  }
+
+  /** Sends a frame that may have an array behind its bytes. */
+  public CompletableFuture<byte[]> send(
+      String to, long receiver, long sender, byte[] bytes, Optional<Elements> elements) {
     if (!to.isEmpty() && !to.equals(address)) {
-      return outbound.computeIfAbsent(to, this::connect).send(receiver, sender, bytes);
+      return outbound.computeIfAbsent(to, this::connect).send(receiver, sender, bytes, elements);
     }
     return Optional.ofNullable(receiver(receiver))
-        .map(own -> own.receive(sender, bytes))
+        .map(own -> own.receive(sender, bytes, elements))
         .map(CompletableFuture::completedFuture)
         .orElseGet(() -> CompletableFuture.failedFuture(TransferException.refused()));
   }
@@ -238,6 +245,11 @@ public final class Connections implements Extension {
               thread.setDaemon(true);
               thread.start();
             });
+  }
+
+  /** Returns the directory in which connections create their {@link SharedSlots}. */
+  Path sharedMemory() {
+    return Path.of(system.settings().config().getString("mesh.link.advanced.shared-memory"));
   }
 
   boolean hasTls() {

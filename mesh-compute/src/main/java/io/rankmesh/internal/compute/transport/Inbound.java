@@ -1,8 +1,10 @@
 package io.rankmesh.internal.compute.transport;
 
+import io.rankmesh.internal.compute.graph.Primitive;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the frames of an accepted connection, passes them to their receivers, and replies. */
@@ -10,6 +12,9 @@ final class Inbound {
   // Error codes, which are sent in the length field of a reply.
   static final int REFUSED = -1;
   static final int TOO_LARGE = -2;
+
+  /** Takes the place of the element type in a frame without {@link Elements}. */
+  static final int NO_ELEMENTS = -1;
 
   /**
    * Frames are acknowledged after this many bytes or {@link #ACK_DELAY_NANOS}, even in the middle
@@ -21,6 +26,8 @@ final class Inbound {
 
   private final Wire wire;
   private final Connections node;
+  private final Bodies.Reader frames;
+  private final Bodies.Writer responses;
   private long handled;
   private long unacknowledgedBytes;
   private long repliedNanos;
@@ -28,6 +35,8 @@ final class Inbound {
   Inbound(Wire wire, Connections node) {
     this.wire = wire;
     this.node = node;
+    this.frames = new Bodies.Reader(wire, node.sharedMemory(), this::onRead);
+    this.responses = new Bodies.Writer(wire, node.sharedMemory());
   }
 
   /**
@@ -35,23 +44,43 @@ final class Inbound {
    * connection fails.
    */
   void run() throws IOException {
-    reply(0, Connections.NO_BYTES);
-    while (true) {
-      long target = wire.in.readLong();
-      long sender = wire.in.readLong();
-      int length = wire.in.readInt();
-      if (length < 0) {
-        throw new ProtocolException("a frame has the length " + length);
+    try (frames;
+        responses) {
+      reply(0, Connections.NO_BYTES);
+      while (true) {
+        long target = wire.in.readLong();
+        long sender = wire.in.readLong();
+        onFrame(node.receiver(target), sender);
       }
-      onFrame(node.receiver(target), sender, length);
     }
   }
 
-  private void onFrame(Connections.@Nullable Receiver receiver, long sender, int length)
-      throws IOException {
-    byte[] bytes = receiver == null ? null : Wire.allocate(length);
-    wire.read(bytes, length, this::onRead);
-    byte[] response = receiver == null || bytes == null ? null : receiver.receive(sender, bytes);
+  /**
+   * Reads the length of an array, and the array. Returns null if it is not wanted, or too large.
+   */
+  private @Nullable Object readArray(Primitive type, boolean isWanted) throws IOException {
+    int length = wire.in.readInt();
+    if (length < 0) {
+      throw new ProtocolException("a frame has the length " + length);
+    }
+    Object array = isWanted ? Wire.allocate(type, length) : null;
+    frames.read(type, array, length);
+    return array;
+  }
+
+  private void onFrame(Connections.@Nullable Receiver receiver, long sender) throws IOException {
+    byte[] bytes = (byte[]) readArray(Primitive.BYTE, receiver != null);
+    int ordinal = wire.in.readByte();
+    Optional<Elements> elements = Optional.empty();
+    if (ordinal != NO_ELEMENTS) {
+      Primitive type = Primitive.ofOrdinal(ordinal);
+      elements =
+          Optional.ofNullable(readArray(type, bytes != null))
+              .map(array -> new Elements(type, array, true));
+      bytes = elements.isPresent() ? bytes : null;
+    }
+    byte[] response =
+        receiver == null || bytes == null ? null : receiver.receive(sender, bytes, elements);
     handled++;
     if (response == null) {
       reply(receiver != null && bytes == null ? TOO_LARGE : REFUSED, Connections.NO_BYTES);
@@ -62,12 +91,12 @@ final class Inbound {
   }
 
   /**
-   * Counts received bytes, and sends a due acknowledgement in the middle of a long frame. A short
-   * frame is left to {@link #onFrame}, whose acknowledgement covers it.
+   * Counts received bytes, and sends a due acknowledgement in the middle of a long array. Its end
+   * is left to {@link #onFrame}, whose acknowledgement covers it.
    */
-  private void onRead(int bytes) throws IOException {
+  private void onRead(int bytes, boolean isLast) throws IOException {
     unacknowledgedBytes += bytes;
-    if (bytes == Wire.CHUNK_BYTES && isAckDue()) {
+    if (!isLast && isAckDue()) {
       reply(0, Connections.NO_BYTES);
     }
   }
@@ -79,7 +108,7 @@ final class Inbound {
   private void reply(int lengthOrError, byte[] response) throws IOException {
     wire.out.writeLong(handled);
     wire.out.writeInt(lengthOrError);
-    wire.out.write(response);
+    responses.write(Primitive.BYTE, response);
     wire.out.flush();
     unacknowledgedBytes = 0;
     repliedNanos = System.nanoTime();

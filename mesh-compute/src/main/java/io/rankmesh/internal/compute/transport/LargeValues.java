@@ -44,7 +44,7 @@ public final class LargeValues {
     Connections node = Connections.get(system);
     byte[] address = node.address().getBytes(UTF_8);
     WeakReference<byte[]> kept = new WeakReference<>(value);
-    long id = node.register((sender, request) -> kept.get());
+    long id = node.register((sender, request, elements) -> kept.get());
     CLEANER.register(value, () -> node.unregister(id));
     return ByteBuffer.allocate(HEADER_BYTES + address.length)
         .put(REFERENCE)

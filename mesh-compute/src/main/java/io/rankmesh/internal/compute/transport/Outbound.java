@@ -1,6 +1,8 @@
 package io.rankmesh.internal.compute.transport;
 
+import io.rankmesh.internal.compute.graph.Primitive;
 import io.rankmesh.internal.time.AwakeClock;
+import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -13,6 +15,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
@@ -56,7 +59,8 @@ final class Outbound {
 
   /**
    * With at most this many bytes in flight, the caller of {@link #send} writes to the socket
-   * itself. They fit into the kernel's buffer, so the write can't block.
+   * itself. They fit into the kernel's buffer, so the write can't block. They are below {@link
+   * Bodies#LARGE_BYTES}, so only the writer thread touches shared memory.
    */
   private static final int DIRECT_BYTES = 16 << 10;
 
@@ -70,12 +74,18 @@ final class Outbound {
   // Guarded by "this".
   private final Queue<Sent> unacknowledged = new ArrayDeque<>();
   private @Nullable TransferException failure;
-  private @Nullable Wire idle; // the connection while the writer thread is idle, else null
+  private Bodies.@Nullable Writer idle; // the connection while the writer thread is idle, else null
   private long bytesInFlight;
   private long sentAtNanos;
   private boolean isPingLast;
 
-  private record Frame(long receiver, long sender, byte[] bytes) {}
+  private record Frame(long receiver, long sender, byte[] bytes, Optional<Elements> elements) {
+    static final Frame PING = new Frame(NOBODY, NOBODY, Connections.NO_BYTES, Optional.empty());
+
+    int length() {
+      return bytes.length + elements.map(Elements::bytes).orElse(0);
+    }
+  }
 
   private record Sent(int length, CompletableFuture<byte[]> response) {}
 
@@ -84,16 +94,20 @@ final class Outbound {
     this.address = address;
   }
 
-  synchronized CompletableFuture<byte[]> send(long receiver, long sender, byte[] bytes) {
+  CompletableFuture<byte[]> send(
+      long receiver, long sender, byte[] bytes, Optional<Elements> elements) {
+    return send(new Frame(receiver, sender, bytes, elements));
+  }
+
+  private synchronized CompletableFuture<byte[]> send(Frame frame) {
     if (failure != null) {
       return CompletableFuture.failedFuture(failure);
     }
-    Sent sent = new Sent(bytes.length, new CompletableFuture<>());
+    Sent sent = new Sent(frame.length(), new CompletableFuture<>());
     unacknowledged.add(sent);
-    bytesInFlight += FRAME_BYTES + (long) bytes.length;
+    bytesInFlight += FRAME_BYTES + (long) sent.length();
     sentAtNanos = System.nanoTime();
-    isPingLast = receiver == NOBODY;
-    Frame frame = new Frame(receiver, sender, bytes);
+    isPingLast = frame.receiver() == NOBODY;
     if (idle != null && bytesInFlight <= DIRECT_BYTES) {
       writeNow(idle, frame);
     } else {
@@ -107,12 +121,12 @@ final class Outbound {
    * Writes a frame on the caller's thread, which saves waking the writer thread. An error closes
    * the socket, and the reader thread reports it.
    */
-  private void writeNow(Wire wire, Frame frame) {
+  private void writeNow(Bodies.Writer bodies, Frame frame) {
     try {
-      write(wire, frame);
-      wire.out.flush();
+      write(bodies, frame);
+      bodies.wire.out.flush();
     } catch (IOException e) {
-      wire.close();
+      bodies.wire.close();
     }
   }
 
@@ -126,7 +140,7 @@ final class Outbound {
             ? System.nanoTime() - sentAtNanos > node.pingInterval().toNanos()
             : !isPingLast;
     if (isDue) {
-      send(NOBODY, NOBODY, Connections.NO_BYTES);
+      send(Frame.PING);
     }
   }
 
@@ -212,45 +226,61 @@ final class Outbound {
   }
 
   private Void writeFrames(Wire wire) throws IOException, InterruptedException {
-    while (true) {
-      if (unwritten.isEmpty()) {
-        wire.out.flush();
-        onIdle(wire);
+    try (Bodies.Writer bodies = new Bodies.Writer(wire, node.sharedMemory())) {
+      while (true) {
+        if (unwritten.isEmpty()) {
+          wire.out.flush();
+          onIdle(bodies);
+        }
+        write(bodies, unwritten.take());
       }
-      write(wire, unwritten.take());
     }
   }
 
-  private synchronized void onIdle(Wire wire) {
+  private synchronized void onIdle(Bodies.Writer bodies) {
     if (failure != null) {
       throw failure;
     }
-    idle = unwritten.isEmpty() ? wire : null;
+    idle = unwritten.isEmpty() ? bodies : null;
   }
 
-  private void write(Wire wire, Frame frame) throws IOException {
-    wire.out.writeLong(frame.receiver());
-    wire.out.writeLong(frame.sender());
-    wire.out.writeInt(frame.bytes().length);
-    wire.out.write(frame.bytes());
-    node.countSent(frame.bytes().length);
+  private void write(Bodies.Writer bodies, Frame frame) throws IOException {
+    DataOutputStream out = bodies.wire.out;
+    out.writeLong(frame.receiver());
+    out.writeLong(frame.sender());
+    out.writeInt(frame.bytes().length);
+    bodies.write(Primitive.BYTE, frame.bytes());
+    if (frame.elements().isPresent()) {
+      Elements elements = frame.elements().get();
+      out.writeByte(elements.type().ordinal());
+      out.writeInt(elements.count());
+      bodies.write(elements.type(), elements.array());
+      elements.release();
+    } else {
+      out.writeByte(Inbound.NO_ELEMENTS);
+    }
+    node.countSent(frame.length());
   }
 
   private Void readReplies(Wire wire) throws IOException {
-    long acknowledged = 0;
-    while (true) {
-      long handled = wire.in.readLong();
-      int lengthOrError = wire.in.readInt();
-      byte[] response = lengthOrError < 0 ? null : Wire.allocate(lengthOrError);
-      wire.read(response, lengthOrError, bytes -> {});
-      while (acknowledged < handled) {
-        Sent sent = takeOldest();
-        if (++acknowledged < handled) {
-          sent.response().complete(Connections.NO_BYTES);
-        } else if (response != null) {
-          sent.response().complete(response);
-        } else {
-          sent.response().completeExceptionally(error(lengthOrError, sent));
+    try (Bodies.Reader responses =
+        new Bodies.Reader(wire, node.sharedMemory(), (bytes, isLast) -> {})) {
+      long acknowledged = 0;
+      while (true) {
+        long handled = wire.in.readLong();
+        int lengthOrError = wire.in.readInt();
+        byte[] response =
+            lengthOrError < 0 ? null : (byte[]) Wire.allocate(Primitive.BYTE, lengthOrError);
+        responses.read(Primitive.BYTE, response, lengthOrError);
+        while (acknowledged < handled) {
+          Sent sent = takeOldest();
+          if (++acknowledged < handled) {
+            sent.response().complete(Connections.NO_BYTES);
+          } else if (response != null) {
+            sent.response().complete(response);
+          } else {
+            sent.response().completeExceptionally(error(lengthOrError, sent));
+          }
         }
       }
     }
@@ -281,7 +311,7 @@ final class Outbound {
       lost = List.copyOf(unacknowledged);
       unacknowledged.clear();
       unwritten.clear();
-      unwritten.add(new Frame(NOBODY, NOBODY, Connections.NO_BYTES)); // wakes the writer
+      unwritten.add(Frame.PING); // wakes the writer
     }
     lost.forEach(sent -> sent.response().completeExceptionally(first));
   }

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.compute.transport;
 
 import akka.remote.artery.tcp.SSLEngineProvider;
+import io.rankmesh.internal.compute.graph.Primitive;
 import io.rankmesh.internal.time.AwakeClock;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -10,6 +11,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
@@ -51,14 +53,6 @@ final class Wire {
   private ByteChannel channel;
   private volatile long deadlineNanos;
   private volatile boolean hasTimedOut;
-
-  /**
-   * A callback that {@link #read} calls on the reading thread after each chunk of up to {@link
-   * #CHUNK_BYTES}, with the chunk's size.
-   */
-  interface Progress {
-    void onRead(int bytes) throws IOException;
-  }
 
   /**
    * Wraps a socket.
@@ -114,27 +108,23 @@ final class Wire {
   /**
    * Allocates the array for an incoming frame or response. Returns null if the heap has no room.
    */
-  static byte @Nullable [] allocate(int length) {
+  static @Nullable Object allocate(Primitive type, int length) {
     try {
-      return length > LARGEST_BYTES ? null : ArrayPool.acquire(length);
+      return (long) length * type.bytes() > LARGEST_BYTES ? null : ArrayPool.acquire(type, length);
     } catch (OutOfMemoryError e) {
       return null;
     }
   }
 
-  /** Reads a number of bytes into an array, or skips them if that is null. */
-  void read(byte @Nullable [] bytes, int length, Progress progress) throws IOException {
-    int offset = 0;
-    while (offset < length) {
-      int part = Math.min(length - offset, CHUNK_BYTES);
-      if (bytes == null) {
-        in.skipNBytes(part);
-      } else {
-        in.readFully(bytes, offset, part);
-      }
-      offset += part;
-      progress.onRead(part);
-    }
+  /** Returns whether the peer has an address of this machine, and so may share memory with it. */
+  boolean isLocal() {
+    InetAddress peer = socket.getInetAddress();
+    return peer.isLoopbackAddress() || peer.equals(socket.getLocalAddress());
+  }
+
+  /** Restarts the idle timeout, because the peer has sent or taken data. */
+  void onProgress() {
+    deadlineNanos = AwakeClock.nanos() + patienceNanos;
   }
 
   /**
@@ -178,7 +168,7 @@ final class Wire {
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
       int read = channel.read(ByteBuffer.wrap(bytes, offset, Math.min(length, CHUNK_BYTES)));
-      deadlineNanos = AwakeClock.nanos() + patienceNanos;
+      onProgress();
       return read;
     }
   }
@@ -201,7 +191,7 @@ final class Wire {
             channel.write(
                 ByteBuffer.wrap(bytes, offset + done, Math.min(length - done, CHUNK_BYTES)));
         if (done < length) {
-          deadlineNanos = AwakeClock.nanos() + patienceNanos;
+          onProgress();
         }
       }
     }

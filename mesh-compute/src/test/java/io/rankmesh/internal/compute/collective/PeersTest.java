@@ -36,9 +36,9 @@ class PeersTest {
   void acceptsOneIncarnationOfAPeer() {
     Peers rank = open();
 
-    assertThat(rank.receive(11, packet(1))).isNotNull();
-    assertThat(rank.receive(13, packet(2))).isNull();
-    assertThat(rank.receive(11, packet(3))).isNotNull();
+    assertThat(rank.receive(11, packet(1), Optional.empty())).isNotNull();
+    assertThat(rank.receive(13, packet(2), Optional.empty())).isNull();
+    assertThat(rank.receive(11, packet(3), Optional.empty())).isNotNull();
     assertThat(received).containsExactly(1, 3);
   }
 
@@ -46,15 +46,17 @@ class PeersTest {
   @DisplayName("CO-14: a rank that has heard from a peer sends nothing to the peer's successor")
   void sendsToOneIncarnationOfAPeer() {
     Peers rank = open();
-    rank.receive(11, packet(1));
-    long successor = Connections.get(KIT.system()).register((sender, bytes) -> bytes);
+    rank.receive(11, packet(1), Optional.empty());
+    long successor = Connections.get(KIT.system()).register((sender, bytes, elements) -> bytes);
     rank.use(LocationTable.of(List.of(rank.location(false), new Location("", successor))));
     CompletableFuture<Optional<Peers.Loss>> loss = new CompletableFuture<>();
 
     rank.send(1, new Packet(packet(2), Optional.empty()), loss::complete);
 
     assertThat(get(loss).orElseThrow().fault().text()).contains("was restarted");
-    assertThat(rank.receive(11, packet(3))).as("late data of the lost peer").isNull();
+    assertThat(rank.receive(11, packet(3), Optional.empty()))
+        .as("late data of the lost peer")
+        .isNull();
   }
 
   @Test
@@ -65,7 +67,7 @@ class PeersTest {
     open();
 
     assertThat(Connections.get(KIT.system()).receiver(earlier.location(false).id())).isNull();
-    assertThat(earlier.receive(11, packet(1))).isNull();
+    assertThat(earlier.receive(11, packet(1), Optional.empty())).isNull();
     assertThat(received).isEmpty();
   }
 
@@ -114,6 +116,6 @@ class PeersTest {
 
   private static byte[] packet(int number) {
     return Packet.of(new Packet.Stream(1, "", 0), number, "send", Body.of(ByteBuffer.allocate(0)))
-        .serialize();
+        .bytes();
   }
 }

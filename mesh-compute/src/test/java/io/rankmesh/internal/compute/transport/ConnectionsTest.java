@@ -15,6 +15,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.TlsKeys;
+import io.rankmesh.internal.compute.graph.Primitive;
 import io.rankmesh.internal.compute.transport.TransferException.Kind;
 import io.rankmesh.internal.os.PortReservation;
 import io.rankmesh.testing.Waiting;
@@ -92,7 +93,7 @@ class ConnectionsTest {
 
   private long echo(Connections node) {
     return node.register(
-        (sender, bytes) -> {
+        (sender, bytes, elements) -> {
           received.incrementAndGet();
           return bytes;
         });
@@ -213,7 +214,9 @@ class ConnectionsTest {
 
       assertThatThrownBy(new Inbound(node.watch(accepted), node)::run)
           .isInstanceOf(EOFException.class);
-      Wire.allocate((int) Math.min(Runtime.getRuntime().maxMemory() / 2 + 1, Integer.MAX_VALUE));
+      Wire.allocate(
+          Primitive.BYTE,
+          (int) Math.min(Runtime.getRuntime().maxMemory() / 2 + 1, Integer.MAX_VALUE));
 
       assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(length);
     }
@@ -280,7 +283,8 @@ class ConnectionsTest {
     Connections client = node(PLAIN);
     Queue<Long> senders = new ConcurrentLinkedQueue<>();
     long sink =
-        server.register((sender, bytes) -> senders.add(sender) ? Connections.NO_BYTES : null);
+        server.register(
+            (sender, bytes, elements) -> senders.add(sender) ? Connections.NO_BYTES : null);
 
     var first = client.send(server.address(), sink, 1, new byte[1 << 20]);
     var stray = client.send(server.address(), sink + 2, 2, new byte[1 << 20]);
@@ -314,7 +318,7 @@ class ConnectionsTest {
     Connections client = node(PLAIN);
     long resetting =
         server.register(
-            (sender, bytes) -> {
+            (sender, bytes, elements) -> {
               server.disconnect();
               return bytes;
             });
@@ -375,10 +379,10 @@ class ConnectionsTest {
 
       try (Socket accepted = server.accept()) {
         accepted.getOutputStream().write(new byte[Long.BYTES + Integer.BYTES]);
-        accepted.getInputStream().skipNBytes(16 + 2 * 20); // the token, the frame and a ping
+        accepted.getInputStream().skipNBytes(16 + 2 * 21); // the token, the frame and a ping
         accepted.getOutputStream().write(ByteBuffer.allocate(12).putLong(2).array());
 
-        assertThat(accepted.getInputStream().readNBytes(20)).hasSize(20);
+        assertThat(accepted.getInputStream().readNBytes(21)).hasSize(21);
       }
     }
   }

@@ -208,7 +208,7 @@ class JobsOnConnectionsTest {
     byte[] reference = LargeValues.offer(node, new byte[LARGE]);
     long id =
         rank.register(
-            (sender, request) -> {
+            (sender, request, elements) -> {
               if (requests.incrementAndGet() == 1) {
                 rank.disconnect();
               }
