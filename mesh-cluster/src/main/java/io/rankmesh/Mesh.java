@@ -5,7 +5,9 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import akka.annotation.InternalApi;
 import akka.japi.function.Function;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.admin.ShutdownReport;
@@ -91,9 +93,9 @@ public final class Mesh implements Extension, AutoCloseable {
    * Connects a program to the mesh that runs it. Blocks until the mesh replies.
    *
    * <p>The mesh is found through {@code mesh.discovery.source}, or else {@code
-   * akka.cluster.seed-nodes}. {@code mesh run} sets them. Without either, for example when the
-   * program is started by an IDE, this method starts a mesh in this JVM, with as many hosts as its
-   * worlds need. Connections use mutual TLS with {@linkplain TlsKeys#ofUser the user's keys},
+   * akka.cluster.seed-nodes}, unless {@code mesh run} provides it. Without either, for example when
+   * the program is started by an IDE, this method starts a mesh in this JVM, with as many hosts as
+   * its worlds need. Connections use mutual TLS with {@linkplain TlsKeys#ofUser the user's keys},
    * unless {@code mesh.tls} selects others.
    *
    * <pre>{@code
@@ -111,8 +113,26 @@ public final class Mesh implements Extension, AutoCloseable {
     return ProgramMesh.connect(ConfigFactory.defaultApplication());
   }
 
+  /** Provides the mesh that {@link #connect} returns, in the JVM of {@code mesh run}. */
+  @InternalApi
+  public interface Provider {
+    /**
+     * Returns the mesh, and may block.
+     *
+     * @param attach attaches to a running mesh, given the complete configuration of a client
+     */
+    Mesh connect(java.util.function.Function<Config, Mesh> attach);
+  }
+
+  /** Makes {@link #connect} use a provider. */
+  @InternalApi
+  public static void connectThrough(Provider provider) {
+    ProgramMesh.use(provider);
+  }
+
   /** Returns the same mesh, with an action to run when it is closed and its links are drained. */
-  Mesh onClose(Runnable action) {
+  @InternalApi
+  public Mesh onClose(Runnable action) {
     UnfinishedWork work = UnfinishedWork.get(system());
     return new Mesh(
         client,
@@ -121,6 +141,7 @@ public final class Mesh implements Extension, AutoCloseable {
           if (!Background.fromAkka(system().getWhenTerminated()).isDone()) {
             Links.get(system()).drain().join();
           }
+          work.warn();
           action.run();
           work.awaitHandlers();
         },

@@ -17,6 +17,7 @@ import io.rankmesh.cli.node.TlsCommand;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.output.StandardStream;
 import io.rankmesh.cli.run.DemoCommand;
+import io.rankmesh.cli.run.Driver;
 import io.rankmesh.cli.run.RunCommand;
 import io.rankmesh.cli.top.TopCommand;
 import io.rankmesh.cli.world.RankCommand;
@@ -76,22 +77,33 @@ public final class Main extends RootCommand {
   /** The commands that describe or run other commands. */
   private static final List<String> NEED_OTHERS = List.of("help", "top", "warm-up");
 
+  /** The commands for which bin/mesh puts the application on the class path. */
+  private static final List<String> RUN_APPLICATIONS = List.of("run", "demo");
+
   @Spec private CommandSpec spec;
 
   private record Group(String title, String... commands) {}
 
   private Main() {}
 
-  /** Runs the command and exits with its code. */
-  public static void main(String[] args) {
+  /**
+   * Runs the command and exits with its code, or runs the application that the command has
+   * prepared.
+   */
+  public static void main(String[] args) throws Throwable {
     if (Platform.IS_WINDOWS) {
       System.err.println("mesh: this command needs Linux or macOS; on Windows, run it in WSL");
       System.exit(ExitCode.SOFTWARE);
     }
-    ApplicationLoader.install();
+    if (args.length == 0 || !RUN_APPLICATIONS.contains(args[0])) {
+      ApplicationLoader.install();
+    }
     Thread.currentThread().setUncaughtExceptionHandler(Main::onError);
     StandardStream.rememberSystemStreams();
-    System.exit(run(NativeText.arguments(args)));
+    int code = run(NativeText.arguments(args));
+    if (!Driver.callMainIfDue()) {
+      System.exit(code);
+    }
   }
 
   /** Exits the JVM, which Akka's threads would otherwise keep alive. */

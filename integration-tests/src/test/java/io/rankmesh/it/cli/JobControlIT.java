@@ -82,24 +82,24 @@ class JobControlIT {
   }
 
   @Test
-  @DisplayName("SIGCONT cancels a suspension that is still under way")
+  @DisplayName("SIGCONT does not overtake a suspension that is still under way")
   void resumesBeforeItsHostHasReplied() throws IOException {
     try (Program run = run(Where.RUNNING_MESH, application())) {
       run.stdout().awaitLine("ready");
-      long driver = run.awaitChild(".args " + SavingProgram.class.getName()).pid();
+
       running.host().send(Signal.STOP);
       try {
         run.send(Signal.TSTP);
-        Waiting.until("the suspension of the driver", () -> isStopped(driver));
+        Waiting.until("the suspension", () -> isStopped(run.pid()));
 
         run.send(Signal.CONT);
       } finally {
         running.host().send(Signal.CONT);
       }
 
-      Waiting.until("the resumption of the driver", () -> !isStopped(driver));
       run.send(Signal.TERM);
       assertThat(run.awaitExit()).isEqualTo(Signal.TERM.exitCode());
+      assertThat(run.stdout().lines()).contains("saved");
     }
   }
 

@@ -151,8 +151,8 @@ class DistributionIT {
     assertThat(files(home)).isEqualTo(files);
     // "top" is the created archive; the base is the JDK's own.
     assertThat(classLoadingLogs())
-        .as("the command, the driver and two procs")
-        .hasSize(4)
+        .as("the command and two procs")
+        .hasSize(3)
         .allSatisfy(log -> assertThat(log).content().contains("shared objects file (top)"));
   }
 

@@ -36,9 +36,8 @@ class ResumedJobIT {
     Waiting.until(
         "a checkpoint of " + program,
         () -> Stream.of(checkpoints.toFile().list()).anyMatch(name -> name.startsWith("check")));
-    ProcessHandle driver = program.awaitChild(".args " + ResumableProgram.class.getName());
     program.send(Signal.KILL);
-    driver.destroyForcibly();
+
     program.awaitExit();
   }
 

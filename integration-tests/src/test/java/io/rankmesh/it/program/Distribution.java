@@ -25,6 +25,7 @@ public final class Distribution {
           "-Xlog:cds*=off",
           "-Xshare:auto");
 
+  private static final String MAIN = "io.rankmesh.cli.Main";
   private static final int UNSAFE_WARNS_SINCE = 24;
 
   private Distribution() {}
@@ -57,6 +58,36 @@ public final class Distribution {
   /** Returns the command {@code mesh} without arguments. */
   static List<String> mesh() {
     return java(archiveOptions());
+  }
+
+  /**
+   * Returns a command that runs an application through {@link #launcher}, because only that can
+   * start its JVM. Returns any other command as it is.
+   */
+  static List<String> withLauncherIfNeeded(List<String> command) {
+    int java = command.indexOf(javaHome().resolve("bin/java").toString());
+    int main = command.indexOf(MAIN);
+    if (main < 0 || main == command.size() - 1 || command.contains("--")) {
+      return command;
+    }
+    List<String> options = command.subList(java + 1, main - 2);
+    List<String> launched = new ArrayList<>(command.subList(0, java));
+    launched.addAll(List.of("env", "JAVA_HOME=" + javaHome()));
+    switch (command.get(main + 1)) {
+      case "run" -> {
+        launched.addAll(List.of(launcher().toString(), "run"));
+        options.forEach(option -> launched.add("--driver-option=" + option));
+      }
+      case "demo" -> {
+        launched.add("JDK_JAVA_OPTIONS=" + String.join(" ", timeouts()));
+        launched.addAll(List.of(launcher().toString(), "demo"));
+      }
+      default -> {
+        return command;
+      }
+    }
+    launched.addAll(command.subList(main + 2, command.size()));
+    return launched;
   }
 
   /** Creating the archive takes longer than it saves, unless the tests start many JVMs. */
@@ -130,7 +161,7 @@ public final class Distribution {
       command.add("--sun-misc-unsafe-memory-access=allow");
     }
     command.addAll(options);
-    command.addAll(List.of("-cp", jar.toString(), "io.rankmesh.cli.Main"));
+    command.addAll(List.of("-cp", jar.toString(), MAIN));
     return command;
   }
 

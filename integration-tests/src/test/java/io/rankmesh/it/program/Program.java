@@ -115,7 +115,7 @@ public final class Program implements AutoCloseable {
   public static Program start(
       Path directory, Map<String, String> environment, List<String> command) {
     ProcessBuilder builder =
-        new ProcessBuilder(Signal.interruptible(command))
+        new ProcessBuilder(Signal.interruptible(Distribution.withLauncherIfNeeded(command)))
             .directory(directory.toAbsolutePath().toFile());
     builder.environment().putAll(environment);
     try {

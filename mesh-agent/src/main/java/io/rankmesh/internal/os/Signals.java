@@ -1,10 +1,13 @@
 package io.rankmesh.internal.os;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends and handles the signals for which the JDK has no API. Names have no prefix: {@code USR1}.
@@ -49,19 +52,36 @@ public final class Signals {
    * @return restores the previous handler
    */
   public static Runnable handle(String name, Runnable handler) {
-    Object proxy =
-        Proxy.newProxyInstance(
-            Signals.class.getClassLoader(),
-            new Class<?>[] {type(HANDLER)},
-            (self, method, arguments) -> {
-              if (method.getDeclaringClass() == Object.class) {
-                return method.invoke(handler, arguments);
-              }
-              handler.run();
-              return null;
-            });
-    Object previous = install(name, proxy);
+    Object previous = install(name, proxy(new Handler(handler)));
     return () -> install(name, previous);
+  }
+
+  private record Handler(Runnable action) implements InvocationHandler {
+    @Override
+    public @Nullable Object invoke(Object self, Method method, Object[] arguments)
+        throws ReflectiveOperationException {
+      if (method.getDeclaringClass() == Object.class) {
+        return method.invoke(action, arguments);
+      }
+      action.run();
+      return null;
+    }
+  }
+
+  private static Object proxy(Handler handler) {
+    return Proxy.newProxyInstance(
+        Signals.class.getClassLoader(), new Class<?>[] {type(HANDLER)}, handler);
+  }
+
+  /**
+   * Returns whether other code has replaced the handler that {@link #handle} has installed. A
+   * signal that arrives during this call is lost.
+   */
+  public static boolean hasForeignHandler(String name) {
+    Object current = install(name, proxy(new Handler(() -> {})));
+    install(name, current);
+    return !(Proxy.isProxyClass(current.getClass())
+        && Proxy.getInvocationHandler(current) instanceof Handler);
   }
 
   /** Lets a signal kill this JVM, without shutdown hooks. */

@@ -1,11 +1,22 @@
 package io.rankmesh.cli.application;
 
 import io.rankmesh.admin.MeshCommands;
+import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A user's Java application.
@@ -15,6 +26,15 @@ import java.util.Optional;
  */
 public record Application(List<Path> classPath, String mainClass) {
   private static final List<BuildTool> BUILD_TOOLS = List.of(new Maven(), new Gradle());
+
+  /**
+   * System property with the private directory in which bin/mesh has an application built, by a JVM
+   * of its own. The JVM that then runs it has the property too.
+   */
+  private static final String BUILD = "mesh.run.build";
+
+  /** System property with the main class of an application that has been built. */
+  private static final String MAIN = "mesh.run.main";
 
   private static final String HOW_TO_RUN_ANY_PROGRAM = "; to run any program on the ranks: ";
 
@@ -26,6 +46,10 @@ public record Application(List<Path> classPath, String mainClass) {
    * @throws IllegalArgumentException if the program can't be run; the message gives the reason
    */
   public static Application of(Path path, Optional<String> mainClass) throws IOException {
+    if (System.getProperty(MAIN) != null) {
+      List<Path> all = ClassPath.ofThisJvm();
+      return new Application(all.subList(1, all.size()), System.getProperty(MAIN));
+    }
     if (!Files.exists(path)) {
       throw new IllegalArgumentException(
           path
@@ -37,7 +61,7 @@ public record Application(List<Path> classPath, String mainClass) {
     Code code =
         Files.isDirectory(location)
             ? codeInDirectory(location)
-            : SourceFile.isOne(path) ? SourceFile.compile(path) : codeInJar(path);
+            : SourceFile.isOne(path) ? SourceFile.compile(path, buildDirectory()) : codeInJar(path);
     MeshLibraries provided = MeshLibraries.ofDistribution();
     List<Path> classPath = code.classPath().stream().filter(file -> !provided.has(file)).toList();
     try (MainClasses classes = new MainClasses(location, code.own(), classPath)) {
@@ -46,6 +70,82 @@ public record Application(List<Path> classPath, String mainClass) {
       classes.check(main);
       return new Application(classPath, main);
     }
+  }
+
+  private static Path buildDirectory() throws IOException {
+    String given = System.getProperty(BUILD);
+    return given == null ? TemporaryFiles.newDirectory("rankmesh-build-") : Path.of(given);
+  }
+
+  /**
+   * Hands the application over to bin/mesh, if that has started this JVM only to build it. Writes
+   * the options with which another JVM runs it, as an argument file, and returns whether it has.
+   */
+  public boolean handOver() throws IOException {
+    boolean isBuilding = System.getProperty(BUILD) != null && System.getProperty(MAIN) == null;
+    if (isBuilding) {
+      Files.write(
+          buildDirectory().resolve("options"),
+          Stream.of("-D" + MAIN + "=" + mainClass, "-cp", ClassPath.with(classPath))
+              .map(
+                  option -> option.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n"))
+              .map(option -> '"' + option + '"')
+              .toList(),
+          Charset.forName(System.getProperty("sun.jnu.encoding")));
+    }
+    return isBuilding;
+  }
+
+  /** Deletes what was built for this JVM, as far as possible. */
+  public static void deleteBuild() {
+    if (System.getProperty(MAIN) != null) {
+      try (Stream<Path> files = Files.walk(buildDirectory())) {
+        files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
+      } catch (IOException | UncheckedIOException e) {
+        // Something else has cleaned the temporary directory.
+      }
+    }
+  }
+
+  /** Throws IllegalStateException unless bin/mesh has put the application on the class path. */
+  public void requireOnClassPath() throws IOException {
+    for (Path entry : ClassPath.ofThisJvm()) {
+      if (Files.exists(entry) && Files.isSameFile(entry, classPath.get(0))) {
+        return;
+      }
+    }
+    throw new IllegalStateException(
+        classPath.get(0)
+            + " is not on the class path of this JVM; start the command with bin/mesh");
+  }
+
+  /**
+   * Calls the main method on the current thread, and throws what it throws. As Java 25 does, also
+   * accepts one that has no parameter, or is not static.
+   */
+  public void callMain(List<String> arguments) throws Throwable {
+    Class<?> type = Class.forName(mainClass, true, ClassLoader.getSystemClassLoader());
+    Method main =
+        Stream.concat(Stream.of(type.getMethods()), Stream.of(type.getDeclaredMethods()))
+            .filter(method -> method.getName().equals("main"))
+            .filter(
+                method ->
+                    method.getParameterCount() == 0
+                        || Arrays.equals(
+                            method.getParameterTypes(), new Class<?>[] {String[].class}))
+            .max(Comparator.comparing(Method::getParameterCount))
+            .orElseThrow(() -> new IllegalArgumentException(mainClass + " has no main method"));
+    main.setAccessible(true);
+    MethodHandle call = MethodHandles.lookup().unreflect(main).asFixedArity();
+    if (!Modifier.isStatic(main.getModifiers())) {
+      Constructor<?> constructor = type.getDeclaredConstructor();
+      constructor.setAccessible(true);
+      call = call.bindTo(constructor.newInstance());
+    }
+    if (main.getParameterCount() == 1) {
+      call = call.bindTo(arguments.toArray(String[]::new));
+    }
+    call.invoke();
   }
 
   /** Returns a warning if the mesh has other versions of the application's libraries. */

@@ -80,6 +80,11 @@ public final class ClassPath {
     return new URLClassLoader(urls, ClassPath.class.getClassLoader());
   }
 
+  /** Returns the class path of this JVM, which starts with {@code mesh.jar}. */
+  static List<Path> ofThisJvm() {
+    return Stream.of(with(List.of()).split(File.pathSeparator)).map(Path::of).toList();
+  }
+
   /** Returns the class path of this program, with the files appended. */
   public static String with(List<Path> files) {
     String own = System.getProperty("java.class.path");

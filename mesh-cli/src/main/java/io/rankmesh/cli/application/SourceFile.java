@@ -1,6 +1,5 @@
 package io.rankmesh.cli.application;
 
-import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -23,22 +22,20 @@ final class SourceFile {
   }
 
   /**
-   * Compiles a file against the mesh's libraries, into a directory that is deleted when this JVM
-   * exits. The classes run on every host, unless the file needs a newer Java. The compiler prints
-   * to stderr.
+   * Compiles a file against the mesh's libraries, into a new subdirectory of {@code build}. The
+   * classes run on every host, unless the file needs a newer Java. The compiler prints to stderr.
    *
    * @throws IllegalArgumentException if there is no compiler, or the file has errors
    */
-  static Code compile(Path file) throws IOException {
+  static Code compile(Path file, Path build) throws IOException {
     ToolProvider javac =
         ToolProvider.findFirst("javac")
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
                         file + ": this Java has no compiler; set JAVA_HOME to a JDK"));
-    Path temporary = TemporaryFiles.newDirectory("rankmesh-classes-"); // private to the user
     // getOrCreateWorld compares the name of this directory, so it must be the same in each run.
-    Path classes = Files.createDirectory(temporary.resolve("classes"));
+    Path classes = Files.createDirectory(build.resolve("classes"));
     String[] arguments = {
       "-g",
       "-parameters",
@@ -55,9 +52,6 @@ final class SourceFile {
         Runtime.version().feature() > OLDEST_JAVA && compileForOldestJava(javac, arguments)
             ? 0
             : javac.run(System.err, System.err, arguments);
-    try (Stream<Path> written = Files.walk(temporary)) {
-      written.forEach(path -> path.toFile().deleteOnExit()); // deleted in reverse order
-    }
     if (exitCode != 0) {
       throw new IllegalArgumentException(
           file

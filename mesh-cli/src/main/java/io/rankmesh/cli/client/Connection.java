@@ -110,11 +110,6 @@ public final class Connection implements AutoCloseable {
     return Await.value(MeshAdmin.down(system, seeds, nodes));
   }
 
-  /** Returns the addresses of the seeds, which were configured or discovered. */
-  public List<String> seeds() {
-    return seeds;
-  }
-
   /** Returns the settings of the client, {@code mesh.client}. */
   public Config settings() {
     return config.getConfig("mesh.client");

@@ -34,13 +34,13 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
   /** System property with the {@link Format}. */
   static final String FORMAT = "mesh.log.format";
 
-  static final String FILE = "logback.xml";
+  private static final String FILE = "logback.xml";
 
   // Names of loggers.
-  static final String AKKA = Done.class.getPackageName();
-  static final List<String> MESH =
+  private static final String AKKA = Done.class.getPackageName();
+  private static final List<String> MESH =
       List.of("io.rankmesh.internal", "io.rankmesh.agent", "io.rankmesh.system");
-  static final String PROGRESS = "io.rankmesh.progress";
+  private static final String PROGRESS = "io.rankmesh.progress";
 
   // System properties with levels.
   private static final String MESH_LEVEL = "mesh.log";
@@ -79,13 +79,13 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
   }
 
   /** Returns whether Logback prefers another file to {@value #FILE}. */
-  static boolean isOverridden() {
+  private static boolean isOverridden() {
     return System.getProperty("logback.configurationFile") != null
         || LogSettings.class.getResource("/logback-test.xml") != null;
   }
 
   /** Keeps Akka and the mesh from inheriting a verbose level from the root logger. */
-  static void limitLevels(LoggerContext logback) {
+  private static void limitLevels(LoggerContext logback) {
     logback
         .getLogger("akka.io.TcpListener")
         .setLevel(Level.OFF); // the programs report a port in use

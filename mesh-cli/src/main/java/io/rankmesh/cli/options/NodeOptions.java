@@ -144,11 +144,6 @@ public final class NodeOptions {
     return file.map(NodeOptions::read).orElseGet(ConfigFactory::empty);
   }
 
-  /** Returns the absolute path of {@code --config}. */
-  public Optional<Path> path() {
-    return file.map(Path::toAbsolutePath);
-  }
-
   /** Returns whether the options or the file say how to find a running mesh. */
   public boolean namesMesh() {
     Config settings = file();

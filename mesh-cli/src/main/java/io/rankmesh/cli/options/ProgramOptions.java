@@ -68,6 +68,21 @@ public final class ProgramOptions {
     return directory.isPresent() || !(ready instanceof Ready.Started);
   }
 
+  /**
+   * Returns the value of {@code mesh.client.variables}. It omits inherited values, which may be
+   * secrets.
+   */
+  public List<String> variableSetting() {
+    Map<String, String> inherited = UserEnvironment.variables();
+    return variables().entrySet().stream()
+        .map(
+            one ->
+                one.getValue().equals(inherited.get(one.getKey()))
+                    ? one.getKey()
+                    : one.getKey() + "=" + one.getValue())
+        .toList();
+  }
+
   /** Returns the variables as native strings. */
   public Map<String, String> variables() {
     Map<String, String> all = new HashMap<>();

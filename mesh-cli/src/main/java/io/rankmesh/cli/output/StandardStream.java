@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.channels.Channels;
 import java.nio.channels.WritableByteChannel;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,6 +40,30 @@ public enum StandardStream {
    */
   public static void rememberSystemStreams() {
     systemStreams = List.of(System.out, System.err);
+  }
+
+  /**
+   * Keeps code in this JVM from closing the descriptors through {@link System#out} or {@link
+   * System#err}. Java would reopen them on {@code /dev/null}, and the output of the ranks would be
+   * lost.
+   */
+  public static void keepOpen() {
+    System.setOut(STDOUT.unclosable());
+    System.setErr(STDERR.unclosable());
+    rememberSystemStreams();
+  }
+
+  private PrintStream unclosable() {
+    String encoding =
+        System.getProperty(this + ".encoding", System.getProperty("sun." + this + ".encoding", ""));
+    Charset charset = encoding.isEmpty() ? Charset.defaultCharset() : Charset.forName(encoding);
+    PrintStream original = printStream();
+    return new PrintStream(original, true, charset) {
+      @Override
+      public void close() {
+        flush();
+      }
+    };
   }
 
   /** Returns whether both streams lead to the same file, pipe or terminal. */

@@ -10,8 +10,9 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.internal.settings.DebugTarget;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,14 +23,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /** The effect of {@code --debug}: configures the driver, and tells the user where to attach. */
 final class DebugSession {
-  private static final String ENABLED = "mesh.debug.enabled=on";
   private static final String LOOPBACK = "127.0.0.1";
-
-  /**
-   * Gives long timeouts to a mesh that the command starts, because its LOCAL procs may wait for the
-   * debugged JVM.
-   */
-  static final Config MESH_SETTINGS = ConfigFactory.parseString(ENABLED);
 
   /** What a JVM prints, in one write, as soon as a debugger can attach. */
   private static final Pattern LISTENING =
@@ -56,18 +50,18 @@ final class DebugSession {
     }
   }
 
-  /** Returns the options of the driver's JVM. */
-  List<String> driverOptions() {
-    return List.of(
-        "-D" + ENABLED,
-        rank.map(target -> "-Dmesh.debug.rank=" + target).orElse(DebugTarget.JVM_OPTION));
-  }
-
-  void onDriverStarted(Messages messages) {
-    if (rank.isEmpty()) {
-      messages.say(
-          "the driver waits for a debugger at " + LOOPBACK + ", on the port that it prints");
-    }
+  /**
+   * Returns the settings that let the job wait at breakpoints. They also apply without the option,
+   * if this JVM has a debugger's agent.
+   */
+  static Config settings(Optional<DebugSession> option) {
+    boolean hasAgent =
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+            .anyMatch(argument -> argument.matches("-(agentlib:|Xrun)jdwp.*"));
+    String target = option.flatMap(session -> session.rank).map(DebugTarget::toString).orElse("");
+    return option.isPresent() || hasAgent
+        ? ConfigFactory.parseMap(Map.of("mesh.debug.enabled", true, "mesh.debug.rank", target))
+        : ConfigFactory.empty();
   }
 
   /**

@@ -1,8 +1,6 @@
 package io.rankmesh.cli.run;
 
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.cli.application.Application;
-import io.rankmesh.cli.application.ApplicationLoader;
 import io.rankmesh.cli.application.Examples;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.TlsOptions;
@@ -14,11 +12,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -87,24 +86,19 @@ public final class DemoCommand implements Callable<Integer> {
       arguments.add("--json");
     }
     tls.warnIfInsecure();
-    Application wordCount = Examples.wordCount();
-    ApplicationLoader.add(wordCount.classPath());
     JobWorlds worlds =
         JobWorlds.withNewId(ConfigFactory.load().getDuration("mesh.client.grace-period"));
     OutputPrinter printer = output.open();
     printer.hostsShareStreams();
-    Workload job =
-        new ApplicationJob(
-            wordCount,
-            List.of(),
-            arguments,
-            worlds.driverSettings(),
-            Map.of(),
-            Optional.empty(),
-            Messages.of(printer));
-    RunMesh mesh =
-        new OwnMesh(Optional.of(hosts), port, ConfigFactory.empty(), tls, printer::report);
-    return new Run(job, worlds, printer).execute(mesh, Optional.empty());
+    Driver driver =
+        new Driver(
+            "mesh demo", Examples.wordCount(), arguments, Optional.empty(), Messages.of(printer));
+    Supplier<RunMesh> mesh =
+        () ->
+            new OwnMesh(
+                Optional.of(hosts), port, worlds.driverSettings(), tls, worlds, printer::report);
+    driver.runWith(() -> new Run(driver, worlds, printer).execute(mesh, Optional.empty()));
+    return ExitCode.OK;
   }
 
   private static Path existing(Path path) throws IOException {

@@ -1,6 +1,8 @@
 package io.rankmesh.cli.run;
 
 import akka.Done;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
 import io.rankmesh.WorldSpec;
@@ -51,16 +53,18 @@ record JobWorlds(String id, Duration gracePeriod) {
   }
 
   /** Returns the settings that have the effect of {@link #include} on all worlds of a driver. */
-  Map<String, String> driverSettings() {
-    return Map.of(
-        "mesh.client.labels." + LABEL,
-        id,
-        "mesh.client.output-reader",
-        id,
-        "mesh.client.grace-period",
-        gracePeriod.toMillis() + "ms",
-        "mesh.client.stop-with-creator",
-        "on");
+  Config driverSettings() {
+    return ConfigFactory.parseMap(
+            Map.of(
+                "labels." + LABEL,
+                id,
+                "output-reader",
+                id,
+                "grace-period",
+                gracePeriod,
+                "stop-with-creator",
+                true))
+        .atPath("mesh.client");
   }
 
   CompletableFuture<?> stop(Mesh mesh) {

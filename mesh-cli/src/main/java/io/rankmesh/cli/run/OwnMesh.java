@@ -2,18 +2,19 @@ package io.rankmesh.cli.run;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.LocalMesh;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
 import io.rankmesh.MeshSetup;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.cli.options.Arguments;
-import io.rankmesh.cli.options.NodeOptions;
 import io.rankmesh.cli.options.TlsOptions;
-import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** A control plane and hosts in this JVM, which exist for one run. */
 final class OwnMesh implements RunMesh {
@@ -29,15 +30,18 @@ final class OwnMesh implements RunMesh {
           akka.remote.artery.advanced.give-up-system-message-after = 365d
           akka.loglevel = WARNING
           akka.jvm-shutdown-hooks = off
+          akka.daemonic = on
+          mesh.client.advanced.own-mesh = on
           """);
 
   private final Optional<Integer> hosts;
   private final Config settings;
   private final TlsOptions tls;
   private final Consumer<String> messages;
-  private final Config client;
+  private final JobWorlds worlds;
+  private final AtomicInteger connections = new AtomicInteger();
   private final LoopbackPort port;
-  private Optional<LocalMesh> started = Optional.empty();
+  private volatile Optional<LocalMesh> started = Optional.empty();
 
   /**
    * Reserves the address of the mesh, which {@link #open} starts.
@@ -51,19 +55,16 @@ final class OwnMesh implements RunMesh {
       int port,
       Config settings,
       TlsOptions tls,
+      JobWorlds worlds,
       Consumer<String> messages) {
-    tls.applyTo(NodeConfig.detached()); // rejects bad keys before a driver is started
+    tls.applyTo(NodeConfig.detached()); // rejects bad keys with their own message
     this.hosts = hosts;
     this.settings =
         settings.withFallback(DEFAULTS).withFallback(ConfigFactory.defaultApplication());
     this.tls = tls;
     this.messages = messages;
     this.port = LoopbackPort.preferring(port);
-    this.client =
-        tls.applyTo(ConfigFactory.defaultOverrides().withFallback(settings).withFallback(DEFAULTS))
-            .withValue(NodeOptions.HOSTNAME, ConfigValueFactory.fromAnyRef("127.0.0.1"))
-            .withValue(NodeOptions.DISCOVERY, ConfigValueFactory.fromAnyRef(NodeOptions.OFF))
-            .withValue(NodeOptions.SEEDS, ConfigValueFactory.fromIterable(List.of(address())));
+    this.worlds = worlds;
   }
 
   private String address() {
@@ -71,8 +72,19 @@ final class OwnMesh implements RunMesh {
   }
 
   @Override
-  public Config client() {
-    return client;
+  public Mesh connect(Function<Config, Mesh> attach) {
+    Mesh mesh = started.orElseThrow().mesh();
+    AtomicBoolean isOpen = new AtomicBoolean(true);
+    connections.incrementAndGet();
+    return mesh.onClose(
+        () -> {
+          // The nodes stay until the JVM exits, because they hold the ranks' last output.
+          if (isOpen.getAndSet(false) && connections.decrementAndGet() == 0) {
+            CompletableFuture.anyOf(worlds.stop(mesh), mesh.whenTerminated())
+                .exceptionally(reportedByRun -> null)
+                .join();
+          }
+        });
   }
 
   @Override

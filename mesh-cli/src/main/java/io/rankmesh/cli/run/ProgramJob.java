@@ -3,7 +3,6 @@ package io.rankmesh.cli.run;
 import static java.util.Objects.requireNonNull;
 
 import akka.Done;
-import com.typesafe.config.Config;
 import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
@@ -18,7 +17,6 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.io.File;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -71,10 +69,7 @@ final class ProgramJob implements Workload {
   }
 
   @Override
-  public void launch(Config client) {}
-
-  @Override
-  public CompletableFuture<Integer> start(Mesh mesh) {
+  public CompletableFuture<Integer> start(Mesh mesh, RunMesh where) {
     if (isTerminated) {
       return CompletableFuture.completedFuture(StopRequest.TERMINATION.exitCode());
     }
@@ -156,11 +151,6 @@ final class ProgramJob implements Workload {
   @Override
   public boolean needsOutputOf(ProcId rank) {
     return !failures.wasRestarted(rank);
-  }
-
-  @Override
-  public Optional<Process> driver() {
-    return Optional.empty();
   }
 
   @Override

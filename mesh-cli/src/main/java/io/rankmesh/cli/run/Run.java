@@ -16,7 +16,6 @@ import io.rankmesh.cli.output.StandardStream;
 import io.rankmesh.http.MeshHttp;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;
-import io.rankmesh.internal.os.Exits;
 import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.view.Words;
@@ -29,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ExitCode;
 
@@ -60,7 +60,13 @@ final class Run {
   /** How long a run that ends early waits for stderr to accept its last messages. */
   private static final Duration LAST_MESSAGES = Duration.ofSeconds(1);
 
+  /**
+   * How long the exit of a driver waits for the nodes to terminate, after its worlds have stopped.
+   */
+  private static final Duration CLOSING = Duration.ofSeconds(3);
+
   private final Workload job;
+  private final boolean hasDriver;
   private final JobWorlds worlds;
   private final OutputPrinter printer;
   private final Messages messages;
@@ -83,34 +89,28 @@ final class Run {
 
   Run(Workload job, JobWorlds worlds, OutputPrinter printer) {
     this.job = job;
+    this.hasDriver = job instanceof Driver;
     this.worlds = worlds;
     this.printer = printer;
     this.messages = Messages.of(printer);
   }
 
   /** Runs the job, closes the mesh, and returns the exit code of the command. */
-  int execute(RunMesh where, Optional<Duration> timeLimit)
+  int execute(Supplier<RunMesh> meshes, Optional<Duration> timeLimit)
       throws IOException, InterruptedException {
     List<Runnable> restoreSignals = handleSignals();
-    Thread exitHook = new Thread(this::onJvmExit, "exit");
-    Runtime.getRuntime().addShutdownHook(exitHook);
-    try (where;
-        job) {
-      job.launch(where.client());
-      mesh = where.open();
-      Optional<MeshHttp> http =
-          HttpOptions.serve(mesh, messages::say, StandardStream.STDERR::isTerminal);
-      EventSubscription warnings = Await.value(worlds.warnings(mesh, messages::say));
-      try (OutputSubscription output =
-          Await.value(mesh.admin().receiveOutput(worlds.id(), this::onOutput))) {
-        meshEnd = warnings.whenTerminated();
-        supervise(output, timeLimit);
-      } finally {
-        warnings.close();
-        http.ifPresent(MeshHttp::close);
+    try (job) {
+      CompletableFuture<Optional<Integer>> launch = job.launch();
+      timeLimit.filter(any -> hasDriver).ifPresent(limit -> after(limit, this::onTimeLimit));
+      launch.thenRunAsync(() -> {}, tasks::add); // wakes the loop
+      while (!launch.isDone()) {
+        tasks.take().run();
+      }
+      jobExitCode = launch.join();
+      if (jobExitCode.isEmpty()) {
+        runOn(meshes.get(), timeLimit.filter(any -> !hasDriver));
       }
     } finally {
-      Await.removeHook(exitHook);
       printLastMessages();
       restoreSignals.forEach(Runnable::run);
     }
@@ -121,20 +121,39 @@ final class Run {
     return code;
   }
 
-  /**
-   * Stops the job after a local proc has called System.exit. Runs in a shutdown hook, so the mesh
-   * keeps working until it returns.
-   */
-  private void onJvmExit() {
-    messages.say(
-        "a local proc has called System.exit, which ends the mesh in this JVM; stopping the job");
-    job.terminate(mesh);
+  private void runOn(RunMesh where, Optional<Duration> timeLimit)
+      throws IOException, InterruptedException {
+    try {
+      mesh = where.open();
+      Optional<MeshHttp> http =
+          HttpOptions.serve(mesh, messages::say, StandardStream.STDERR::isTerminal);
+      EventSubscription warnings = Await.value(worlds.warnings(mesh, messages::say));
+      try (OutputSubscription output =
+          Await.value(mesh.admin().receiveOutput(worlds.id(), this::onOutput))) {
+        meshEnd = warnings.whenTerminated();
+        supervise(where, output, timeLimit);
+      } finally {
+        warnings.close();
+        http.ifPresent(MeshHttp::close);
+      }
+    } finally {
+      close(where);
+    }
+  }
 
-    job.driver()
-        .ifPresent(
-            it -> Background.completeOnTimeout(Exits.of(it), null, worlds.gracePeriod()).join());
-    job.close();
-    printLastMessages();
+  /** Limits the wait for a driver's mesh, one of whose actors may be blocked in System.exit. */
+  private void close(RunMesh where) {
+    if (hasDriver) {
+      Background.completeOnTimeout(onNewThread("closing", where::close), null, CLOSING)
+          .exceptionally(
+              failure -> {
+                sayOnce("", failure);
+                return null;
+              })
+          .join();
+    } else {
+      where.close();
+    }
   }
 
   private Mesh mesh() {
@@ -145,12 +164,12 @@ final class Run {
     Background.completeOnTimeout(closePrinter(), null, LAST_MESSAGES).join();
   }
 
-  private void supervise(OutputSubscription output, Optional<Duration> timeLimit)
+  private void supervise(RunMesh where, OutputSubscription output, Optional<Duration> timeLimit)
       throws InterruptedException {
     while (!tasks.isEmpty()) { // signals that have arrived during the start of the mesh
       tasks.take().run();
     }
-    job.start(mesh())
+    job.start(mesh(), where)
         .whenCompleteAsync((code, failure) -> onJobExit(code, failure, output), tasks::add);
     printer.whenFailed().thenRunAsync(() -> stop(StopRequest.OUTPUT_FAILURE), tasks::add);
     output
@@ -202,7 +221,9 @@ final class Run {
   }
 
   private void onTimeLimit() {
-    if (stopRequest.isEmpty() && jobExitCode.isEmpty()) {
+    if (mesh == null) {
+      stop(StopRequest.TIME_LIMIT);
+    } else if (stopRequest.isEmpty() && jobExitCode.isEmpty()) {
       CompletableFuture<Done> stacks =
           worlds.stacks(mesh(), text -> messages.say("the ranks at the time limit:\n" + text));
       orSay("can't read the stacks", stacks)
@@ -220,7 +241,7 @@ final class Run {
       request.reason().ifPresent(reason -> messages.say(reason + stopping + hint));
       job.terminate(mesh);
       String overdue = "the grace period of " + grace + " is over (see --grace)";
-      if (job.driver().isPresent()) {
+      if (hasDriver) {
         after(worlds.gracePeriod(), () -> kill(overdue));
       } else {
         killUnlessStopping(overdue);
@@ -262,6 +283,7 @@ final class Run {
       mayHaveProcesses = false;
       messages.say(reason + "; killing the job");
       forward(Signal.KILL);
+      job.kill();
     }
   }
 
@@ -279,7 +301,9 @@ final class Run {
   }
 
   private CompletableFuture<Done> forward(Signal signal) {
-    job.driver().filter(Process::isAlive).ifPresent(driver -> send(signal, driver.toHandle()));
+    if (mesh == null) {
+      return CompletableFuture.completedFuture(Done.getInstance());
+    }
     return orSay("can't send SIG" + signal + " to the ranks", worlds.signal(mesh(), signal));
   }
 
@@ -327,9 +351,7 @@ final class Run {
     jobExitCode = Optional.of(failure == null ? code : ExitCode.SOFTWARE);
     Optional<String> ofDriver =
         jobExitCode
-            .filter(
-                status ->
-                    status != ExitCode.OK && job.driver().isPresent() && stopRequest.isEmpty())
+            .filter(status -> status != ExitCode.OK && hasDriver && stopRequest.isEmpty())
             .map(status -> "its driver " + ProcExit.Outcome.of(status));
     CompletableFuture<?> stopped =
         worlds
@@ -375,7 +397,11 @@ final class Run {
    * output.
    */
   private CompletableFuture<Void> closePrinter() {
-    return CompletableFuture.runAsync(printer::close, task -> new Thread(task, "output").start());
+    return onNewThread("output", printer::close);
+  }
+
+  private static CompletableFuture<Void> onNewThread(String name, Runnable task) {
+    return CompletableFuture.runAsync(task, call -> new Thread(call, name).start());
   }
 
   private int exitCode() {

@@ -5,8 +5,6 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.cli.application.Application;
-import io.rankmesh.cli.application.ApplicationLoader;
-import io.rankmesh.cli.node.LocalProcLogging;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.HttpOptions;
 import io.rankmesh.cli.options.NodeOptions;
@@ -17,12 +15,13 @@ import io.rankmesh.cli.output.OutputPrinter;
 import io.rankmesh.topology.Shape;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -102,7 +101,7 @@ public final class RunCommand implements Callable<Integer> {
       names = "--driver-option",
       paramLabel = "OPTION",
       description =
-          "JVM option for the main class of APP alone, such as --driver-option=-Xmx8g. Repeatable.")
+          "Option for the JVM of this command, which runs the main class of APP, such as --driver-option=-Xmx8g. Repeatable.")
   private List<String> driverOptions = List.of();
 
   @Option(
@@ -163,9 +162,6 @@ public final class RunCommand implements Callable<Integer> {
     recovery.check();
     programOptions.check();
     Config settings = http.settings().withFallback(node.file());
-    if (debug.isPresent()) {
-      settings = DebugSession.MESH_SETTINGS.withFallback(settings);
-    }
     boolean isShared = node.namesMesh();
     if (isShared && hosts.isPresent()) {
       throw invalid("--hosts starts a new mesh, so it can't be combined with --seed or --discover");
@@ -192,38 +188,30 @@ public final class RunCommand implements Callable<Integer> {
               + MeshCommands.DEFAULTS.line("run", "--shape", "slot=4", "--", program));
     }
     Application application = Application.of(Path.of(program), mainClass);
-    Map<String, String> properties = new HashMap<>();
-    if (isShared) {
-      putList(properties, "mesh.client.code", application.classPath());
-    } else {
-      properties.put("mesh.client.advanced.own-mesh", "on");
-      ApplicationLoader.add(application.classPath());
-      LocalProcLogging.configure(Thread.currentThread().getContextClassLoader());
+    if (application.handOver()) {
+      return ExitCode.OK;
     }
-    Map<String, String> variables = programOptions.variables();
-    putList(properties, "mesh.client.variables", List.copyOf(variables.keySet()));
-    putList(properties, "mesh.client.files", programOptions.files());
-    node.path().ifPresent(file -> properties.put("mesh.program.config", file.toString()));
     JobWorlds worlds = worlds(settings);
-    properties.putAll(worlds.driverSettings());
+    Config ofDriver =
+        ConfigFactory.parseMap(
+                Map.of(
+                    "code", texts(isShared ? application.classPath() : List.of()),
+                    "files", texts(programOptions.files()),
+                    "variables", programOptions.variableSetting()))
+            .atPath("mesh.client")
+            .withFallback(worlds.driverSettings())
+            .withFallback(DebugSession.settings(debug));
     OutputPrinter printer = output.open();
     application.hiddenLibraries().ifPresent(warning -> printer.report("warning: " + warning));
-    Workload job =
-        new ApplicationJob(
-            application,
-            driverOptions,
-            arguments,
-            properties,
-            variables,
-            debug,
-            Messages.of(printer));
-    return new Run(job, worlds, printer).execute(mesh(settings, printer), timeLimit);
+    Driver driver =
+        new Driver(spec.qualifiedName(), application, arguments, debug, Messages.of(printer));
+    Supplier<RunMesh> mesh = mesh(ofDriver, settings, worlds, printer);
+    driver.runWith(() -> new Run(driver, worlds, printer).execute(mesh, timeLimit));
+    return ExitCode.OK;
   }
 
-  private static void putList(Map<String, String> properties, String key, List<?> values) {
-    for (int i = 0; i < values.size(); i++) {
-      properties.put(key + "." + i, values.get(i).toString());
-    }
+  private static List<String> texts(List<Path> values) {
+    return values.stream().map(Path::toString).toList();
   }
 
   private int runProgram(Config settings, boolean isShared) throws Exception {
@@ -244,7 +232,8 @@ public final class RunCommand implements Callable<Integer> {
       printer.expectOneRank();
     }
     Workload job = new ProgramJob(ranks, failFast, Messages.of(printer));
-    return new Run(job, worlds, printer).execute(mesh(settings, printer), timeLimit);
+    return new Run(job, worlds, printer)
+        .execute(mesh(ConfigFactory.empty(), settings, worlds, printer), timeLimit);
   }
 
   private JobWorlds worlds(Config settings) {
@@ -256,13 +245,22 @@ public final class RunCommand implements Callable<Integer> {
         .getConfig("mesh.client");
   }
 
-  private RunMesh mesh(Config settings, OutputPrinter printer) {
-    if (node.namesMesh()) {
-      return new SharedMesh(node.loadClient(http.settings(), NodeOptions.defaults(0)));
+  /** Returns how to get the mesh, with the system properties that a driver has set by then. */
+  private Supplier<RunMesh> mesh(
+      Config ofDriver, Config settings, JobWorlds worlds, OutputPrinter printer) {
+    boolean isShared = node.namesMesh();
+    if (!isShared) {
+      node.tls().warnIfInsecure();
+      printer.hostsShareStreams();
     }
-    node.tls().warnIfInsecure();
-    printer.hostsShareStreams();
-    return new OwnMesh(hosts, port, settings, node.tls(), printer::report);
+    return () -> {
+      ConfigFactory.invalidateCaches();
+      Config client = ofDriver.withFallback(http.settings()).withFallback(SharedMesh.CLIENT);
+      return isShared
+          ? new SharedMesh(node.loadClient(client, NodeOptions.defaults(0)))
+          : new OwnMesh(
+              hosts, port, ofDriver.withFallback(settings), node.tls(), worlds, printer::report);
+    };
   }
 
   private ParameterException invalid(String reason) {

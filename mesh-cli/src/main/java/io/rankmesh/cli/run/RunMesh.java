@@ -1,16 +1,12 @@
 package io.rankmesh.cli.run;
 
-import com.typesafe.config.Config;
 import io.rankmesh.Mesh;
 
-/** The mesh of a {@link Run}: its own, or a running one. */
-sealed interface RunMesh extends AutoCloseable permits OwnMesh, SharedMesh {
-  /**
-   * Returns the settings with which another process attaches to the mesh. They are known before the
-   * mesh has started, so that a driver can start at the same time.
-   */
-  Config client();
-
+/**
+ * The mesh of a {@link Run}: its own, or a running one. Once it is open, a driver can connect to
+ * it.
+ */
+sealed interface RunMesh extends Mesh.Provider, AutoCloseable permits OwnMesh, SharedMesh {
   /** Returns the mesh, and blocks while it starts. Call this once. */
   Mesh open();
 

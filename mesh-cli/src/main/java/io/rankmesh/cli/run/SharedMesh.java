@@ -1,44 +1,45 @@
 package io.rankmesh.cli.run;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigValueFactory;
+import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
 import io.rankmesh.cli.client.Connection;
-import io.rankmesh.cli.options.NodeOptions;
+import java.util.function.Function;
 
 /** A running mesh, which other jobs may use too. */
 final class SharedMesh implements RunMesh {
+  /**
+   * Lets a driver's JVM exit when its main method returns, and keeps the mesh usable in its
+   * shutdown hooks.
+   */
+  static final Config CLIENT =
+      ConfigFactory.parseString("akka { daemonic = on, jvm-shutdown-hooks = off }");
+
+  private final Config settings;
   private final Connection connection;
-  private final Config client;
-  private final Mesh mesh;
 
   /**
-   * Attaches to the mesh.
-   *
    * @param settings the complete configuration of a client
-   * @throws MeshException if the mesh does not reply
+   * @throws MeshException if no node of the mesh listens
    */
   SharedMesh(Config settings) {
+    this.settings = settings;
     this.connection = new Connection(settings);
-    this.client =
-        settings.withValue(NodeOptions.SEEDS, ConfigValueFactory.fromIterable(connection.seeds()));
-    try {
-      this.mesh = connection.attach();
-    } catch (RuntimeException e) {
-      connection.close();
-      throw e;
-    }
-  }
-
-  @Override
-  public Config client() {
-    return client;
   }
 
   @Override
   public Mesh open() {
-    return mesh;
+    return connection.attach();
+  }
+
+  /**
+   * Gives the driver a client of its own. Closing that ends its jobs and worlds, while the
+   * command's client still receives their output.
+   */
+  @Override
+  public Mesh connect(Function<Config, Mesh> attach) {
+    return attach.apply(settings);
   }
 
   @Override

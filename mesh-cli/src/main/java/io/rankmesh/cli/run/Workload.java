@@ -1,25 +1,28 @@
 package io.rankmesh.cli.run;
 
-import com.typesafe.config.Config;
 import io.rankmesh.Mesh;
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.topology.ProcId;
-import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** What a {@link Run} runs: a program on each rank, or a Java application. */
-sealed interface Workload extends AutoCloseable permits ProgramJob, ApplicationJob {
+sealed interface Workload extends AutoCloseable permits ProgramJob, Driver {
   /**
-   * Starts the parts of the job that need no running mesh.
-   *
-   * @param client see {@link RunMesh#client}
+   * Starts the parts of the job that need no running mesh. The result is empty as soon as the job
+   * needs the mesh, or has the exit code if it has ended before.
    */
-  void launch(Config client) throws IOException;
+  default CompletableFuture<Optional<Integer>> launch() {
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
 
-  /** Starts the rest of the job, and returns its exit code. Fails if the job can't run. */
-  CompletableFuture<Integer> start(Mesh mesh);
+  /**
+   * Starts the rest of the job, and returns its exit code. Fails if the job can't run.
+   *
+   * @param mesh what {@code where} has opened
+   */
+  CompletableFuture<Integer> start(Mesh mesh, RunMesh where);
 
   /** Observes the output of the ranks. Must not block. */
   default void onOutput(Mesh mesh, RankOutput output) {}
@@ -33,10 +36,9 @@ sealed interface Workload extends AutoCloseable permits ProgramJob, ApplicationJ
   /** Returns whether the job fails if output of this rank is missing. Call it after the exit. */
   boolean needsOutputOf(ProcId rank);
 
-  /** Returns the process of the job that is not a rank, once it has been launched. */
-  Optional<Process> driver();
+  /** Gives up the part of the job that is not a rank, when the ranks are killed. */
+  default void kill() {}
 
-  /** Kills the driver if it is still running. */
   @Override
   void close();
 }

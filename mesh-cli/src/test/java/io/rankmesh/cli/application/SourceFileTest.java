@@ -18,8 +18,10 @@ class SourceFileTest {
   void twoRunsShipTheSameName(@TempDir Path directory) throws IOException {
     Path file = Files.writeString(directory.resolve("Job.java"), "class Job {}");
 
-    Path first = SourceFile.compile(file).classPath().get(0);
-    Path second = SourceFile.compile(file).classPath().get(0);
+    Path first =
+        SourceFile.compile(file, Files.createTempDirectory(directory, "build")).classPath().get(0);
+    Path second =
+        SourceFile.compile(file, Files.createTempDirectory(directory, "build")).classPath().get(0);
 
     assertThat(second).isNotEqualTo(first).hasFileName(first.getFileName().toString());
   }
@@ -37,7 +39,10 @@ class SourceFileTest {
   }
 
   private static int release(Path directory, String source) throws IOException {
-    Code code = SourceFile.compile(Files.writeString(directory.resolve("Job.java"), source));
+    Code code =
+        SourceFile.compile(
+            Files.writeString(directory.resolve("Job.java"), source),
+            Files.createTempDirectory(directory, "build"));
     return Files.readAllBytes(code.classPath().get(0).resolve("Job.class"))[7] - 44;
   }
 }

@@ -126,8 +126,10 @@ public final class CodeUpload {
     for (Path file : settings.files()) {
       spec = spec.withFile(file);
     }
-    for (String name : settings.variables()) {
-      String value = UserEnvironment.variables().get(name);
+    for (String variable : settings.variables()) {
+      String[] parts = variable.split("=", 2);
+      String name = parts[0];
+      String value = parts.length == 2 ? parts[1] : UserEnvironment.variables().get(name);
       if (value != null && !spec.variables().containsKey(name)) {
         spec = spec.withVariable(NativeText.toPortable(name), NativeText.toPortable(value));
       }

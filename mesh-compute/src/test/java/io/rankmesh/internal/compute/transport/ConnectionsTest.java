@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.UUID;
@@ -40,6 +41,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -115,6 +117,86 @@ class ConnectionsTest {
     } catch (IOException e) {
       return e instanceof SocketException;
     }
+  }
+
+  /** Returns a node that has the shared memory in {@code directory}, or none. */
+  private Connections node(Path directory, boolean hasMemory) {
+    return node(
+        PLAIN + ", mesh.link.advanced.shared-memory = \"" + (hasMemory ? directory : "") + '"');
+  }
+
+  @ParameterizedTest
+  @EnabledOnOs(OS.LINUX)
+  @CsvSource({"true, true, 4", "true, false, 1", "false, true, 1", "false, false, 0"})
+  @DisplayName("CO-13, CO-18: with any memory, data arrives intact, and a reset fails and frees it")
+  void usesSharedMemoryIfBothHaveIt(
+      boolean ofClient, boolean ofServer, int mappings, @TempDir Path directory) {
+    Connections client = node(directory, ofClient);
+    Connections server = node(directory, ofServer);
+    AtomicReference<Object> arrived = new AtomicReference<>();
+    long echo =
+        server.register(
+            (sender, bytes, elements) -> {
+              arrived.set(elements.orElseThrow().array());
+              return bytes;
+            });
+    Random random = new Random(1);
+
+    for (int length :
+        new int[] {
+          0, Bodies.LARGE_BYTES - 1, Bodies.LARGE_BYTES, 5_000_001, SharedSlots.SLOT_BYTES
+        }) {
+      byte[] bytes = new byte[length];
+      random.nextBytes(bytes);
+      long[] longs = random.longs(length % 60_000).toArray();
+      var elements = Optional.of(new Elements(Primitive.LONG, longs, false));
+
+      assertThat(failure(client.send(server.address(), echo + 2, 0, bytes, elements)).kind())
+          .isEqualTo(Kind.REFUSED);
+      assertThat(
+              Arrays.mismatch(get(client.send(server.address(), echo, 0, bytes, elements)), bytes))
+          .isEqualTo(-1);
+      assertThat(Arrays.mismatch((long[]) arrived.get(), longs)).isEqualTo(-1);
+    }
+    assertThat(SharedSlotsTest.mappings(directory)).isEqualTo(mappings);
+
+    long resetting =
+        server.register(
+            (sender, bytes, elements) -> {
+              server.disconnect();
+              return bytes;
+            });
+    assertThat(failure(client.send(server.address(), resetting, 0, new byte[5_000_000])).kind())
+        .isEqualTo(Kind.DISCONNECTED);
+    Waiting.untilAsserted(() -> assertThat(SharedSlotsTest.mappings(directory)).isZero());
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  @DisplayName("CO-13, CO-18: data arrives intact after its reader has paused with all slots full")
+  void outlastsAPausedReader(@TempDir Path directory) {
+    Connections client = node(directory, true);
+    Connections server = node(directory, true);
+    long echo = echo(server);
+    byte[] large = new byte[20_000_000]; // more than the slots and the socket hold
+    new Random(1).nextBytes(large);
+    get(client.send(server.address(), echo, 0, large));
+    CompletableFuture<Void> resumed = new CompletableFuture<>();
+    long pausing =
+        server.register((sender, bytes, elements) -> resumed.thenApply(done -> bytes).join());
+
+    client.send(server.address(), pausing, 0, HELLO);
+    var response = client.send(server.address(), echo, 0, large);
+    Waiting.until("a write to the socket", ConnectionsTest::isWritingABodyToASocket);
+    resumed.complete(null);
+
+    assertThat(Arrays.mismatch(get(response), large)).isEqualTo(-1);
+  }
+
+  private static boolean isWritingABodyToASocket() {
+    return Thread.getAllStackTraces().values().stream()
+        .flatMap(Stream::of)
+        .anyMatch(frame -> frame.getMethodName().equals("toSocket"));
   }
 
   @Test

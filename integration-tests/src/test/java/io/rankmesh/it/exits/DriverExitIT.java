@@ -1,0 +1,76 @@
+package io.rankmesh.it.exits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.it.deployment.ConsumerProject;
+import io.rankmesh.it.program.Program;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The ways in which the JVM of {@code mesh run} ends with its application. */
+@Tag("faults")
+class DriverExitIT {
+  @TempDir Path classes;
+
+  @BeforeEach
+  void copyProgram() throws IOException {
+    ConsumerProject.copyPackage(ExitingProgram.class, classes);
+  }
+
+  private Program run(String ending, String... options) {
+    return Program.mesh(
+        Stream.of(
+                Stream.of("run", "--port", "0"),
+                Stream.of(options),
+                Stream.of(classes.toString(), ending))
+            .flatMap(words -> words)
+            .toArray(String[]::new));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"return, 0", "exit, 7"})
+  @DisplayName("the driver is the command's process, and its exit loses no output of the ranks")
+  void printsAllOutput(String ending, int code) {
+    try (Program run = run(ending, "--driver-option", "-Dgreeting=good day")) {
+      assertThat(run.awaitExit()).isEqualTo(code);
+
+      assertThat(run.stdout().lines())
+          .hasSize(1 + ExitingProgram.LINES)
+          .startsWith("pid " + run.pid() + ", good day")
+          .endsWith("w[0] | line " + ExitingProgram.LINES);
+      assertThat(run.left()).isEmpty();
+    }
+  }
+
+  @Test
+  void noRankOutlivesADriverThatHalts() {
+    try (Program run = run("halt")) {
+      assertThat(run.awaitExit()).isEqualTo(8);
+      run.awaitNoneLeft();
+    }
+  }
+
+  @Test
+  void saysThatTheHeapHasRunOut() {
+    try (Program run = run("leak", "--driver-option=-Xmx128m")) {
+      assertThat(run.awaitExit()).isNotZero();
+      assertThat(run.stderr().text()).contains("the heap of the driver has run out");
+      run.awaitNoneLeft();
+    }
+  }
+
+  @Test
+  void endsADriverWhoseShutdownHookHangs() {
+    try (Program run = run("hang", "--time-limit=1s", "--grace=1s")) {
+      assertThat(run.awaitExit()).isEqualTo(124);
+    }
+  }
+}
