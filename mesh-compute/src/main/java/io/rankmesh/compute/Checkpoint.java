@@ -28,8 +28,8 @@ public interface Checkpoint extends AutoCloseable {
    * directory, so the job may be running.
    *
    * <p>The checkpoint keeps all its files open until it is closed. It therefore stays readable
-   * after the job has deleted it, except on a network file system such as NFS. There, a read may
-   * then throw.
+   * after the job has deleted it, except on a network file system such as NFS, or if it has more
+   * files than half of {@code ulimit -n}. A read may then throw.
    *
    * @param options as for {@link Compute#withCheckpoints}
    * @return empty if the directory has no checkpoint yet, or does not exist

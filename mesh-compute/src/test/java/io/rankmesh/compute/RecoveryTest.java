@@ -474,7 +474,7 @@ class RecoveryTest {
     get(compute().execute(original));
   }
 
-  private record Options(double rate, int steps) {}
+  private record Options(double rate, int steps, String password) {}
 
   private record Train(Options options, long seed) implements RankFunction<Integer> {
     @Override
@@ -485,12 +485,12 @@ class RecoveryTest {
   }
 
   @Test
-  @DisplayName("CO-22: a refusal names the component of a record that has changed")
+  @DisplayName("CO-22: a refusal names the component of a record that has changed, except a secret")
   void namesAChangedComponent() {
     world = mesh.world(WORLD);
-    get(compute().run(new Train(new Options(0.1, 5), 1)));
+    get(compute().run(new Train(new Options(0.1, 5, "old"), 1)));
 
-    assertThat(failureOf(compute().run(new Train(new Options(0.2, 5), 1))))
+    assertThat(failureOf(compute().run(new Train(new Options(0.2, 5, "new"), 1))))
         .hasMessageContaining(
             "differs in the captured value options.rate of " + Train.class.getName() + ".");
   }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -15,6 +16,9 @@ import java.util.stream.Collectors;
  * the setting.
  */
 public final class Settings {
+  private static final Pattern SECRET =
+      Pattern.compile("(?i)passw(or)?d|secret|credential|(token|(api|access|private).?key)$");
+
   private final Config section;
   private final String path;
 
@@ -110,5 +114,10 @@ public final class Settings {
           path + "." + key + " must be " + wanted + ", was " + value);
     }
     return value;
+  }
+
+  /** Returns whether the name of a setting or variable suggests that its value is a secret. */
+  public static boolean isSecret(String name) {
+    return SECRET.matcher(name).find();
   }
 }

@@ -99,11 +99,13 @@ public final class Checkpointer {
   private Start takeOver() {
     location.create();
     checkLast();
+    ProvenanceFile ofAttempt =
+        provenance.with("the shape or slice", ranks.shape() + " " + worldRanks);
     if (driver.known().isEmpty()) { // a job that resumes was there first
-      provenance.requireNoOtherJob();
+      ofAttempt.requireNoOtherJob();
     }
     StagingArea claimed = directory.claim();
-    provenance.recordAttempt(claimed.path());
+    ofAttempt.recordAttempt(claimed.path());
     CheckpointDirectory.lock(claimed.path()).ifPresent(lock::set);
     endpoint.whenClosed().thenRun(this::unlock); // the function may never end
     long last = checkLast();

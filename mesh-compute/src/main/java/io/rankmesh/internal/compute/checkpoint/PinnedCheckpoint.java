@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.Objects.requireNonNull;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.rankmesh.compute.Checkpoint;
 import io.rankmesh.compute.CheckpointException;
 import io.rankmesh.compute.Compute.CheckpointOption;
@@ -14,10 +15,13 @@ import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,7 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A checkpoint for a reader outside its job, which may delete it at any time. The reader opens all
- * files at once, because an open file outlives its name. Libraries need a name, so they get a copy.
+ * files at once, or as many as it can afford, because an open file outlives its name. Libraries
+ * need a name, so they get a copy.
  */
 public final class PinnedCheckpoint extends StoredCheckpoint {
   private static final Logger LOG = LoggerFactory.getLogger(PinnedCheckpoint.class);
@@ -42,17 +47,31 @@ public final class PinnedCheckpoint extends StoredCheckpoint {
 
   private PinnedCheckpoint(Path path, long number, GraphCodec codec) {
     super(path, number, codec);
-    for (Entry entry : manifest().entries()) {
-      Path file = path.resolve(entry.name());
+    List<Entry> files =
+        manifest().entries().stream()
+            .filter(entry -> !entry.isDirectory())
+            .sorted(Comparator.comparing(entry -> entry.name().startsWith(Manifest.FILES)))
+            .limit(spareDescriptors())
+            .toList();
+    for (Entry entry : files) {
       try {
-        if (!entry.isDirectory()) {
-          channels.put(entry.name(), FileChannel.open(file));
-        }
+        channels.put(entry.name(), FileChannel.open(path.resolve(entry.name())));
+      } catch (InvalidPathException e) {
+        close();
+        throw new CheckpointException(
+            path + " has a file whose name is invalid in this locale; set LC_ALL=C.UTF-8", e);
       } catch (IOException e) {
         close();
-        throw unreadable(file, e);
+        throw unreadable(path.resolve(entry.name()), e);
       }
     }
+  }
+
+  /** Returns half of the file descriptors that this process has left. */
+  private static long spareDescriptors() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+        ? Math.max(0, unix.getMaxFileDescriptorCount() - unix.getOpenFileDescriptorCount()) / 2
+        : Long.MAX_VALUE;
   }
 
   /**
@@ -67,6 +86,11 @@ public final class PinnedCheckpoint extends StoredCheckpoint {
     }
     CheckpointDirectory files =
         new CheckpointDirectory(CheckpointLocation.of(directory, options, List.of()).create());
+    if (Files.exists(directory.resolve(Manifest.NAME))
+        && Files.exists(directory.resolve(Manifest.stateOf(0)))) {
+      throw new CheckpointException(
+          directory + " is a single checkpoint; pass the directory that contains it");
+    }
     GraphCodec codec = GraphCodec.withoutSystem(caller);
     return files.openLast(number -> new PinnedCheckpoint(files.path(number), number, codec));
   }
@@ -74,7 +98,8 @@ public final class PinnedCheckpoint extends StoredCheckpoint {
   @Override
   Entry scan(String name, Sink sink) throws IOException {
     requireOpen();
-    return Entry.scan(name, requireNonNull(channels.get(name)), sink);
+    FileChannel open = channels.get(name);
+    return open == null ? super.scan(name, sink) : Entry.scan(name, open, sink);
   }
 
   private void requireOpen() {

@@ -3,6 +3,7 @@ package io.rankmesh.internal.compute.checkpoint;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rankmesh.compute.CheckpointException;
+import io.rankmesh.internal.compute.closure.CodeServer.ProgramDigests;
 import io.rankmesh.internal.compute.closure.CodeServer.ProgramDigests.NamedDigest;
 import io.rankmesh.internal.compute.graph.Digests;
 import io.rankmesh.internal.os.PrivateDirectory;
@@ -16,7 +17,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
@@ -54,6 +57,14 @@ final class ProvenanceFile {
     this.file = Path.of(location.path(), NAME);
   }
 
+  /** Returns the same file for a program that has one more input. */
+  ProvenanceFile with(String input, String value) {
+    Map<String, String> inputs = new HashMap<>(location.provenance().inputs());
+    inputs.put(input, value);
+    return new ProvenanceFile(
+        location.withProvenance(new ProgramDigests(inputs, location.provenance().values())));
+  }
+
   /**
    * How this program differs from a recorded one.
    *
@@ -88,7 +99,7 @@ final class ProvenanceFile {
       Optional<Change> change = changeSince(staging.resolve(NAME));
       if (change.isPresent() && Files.exists(staging.resolve(NAME))) {
         throw new CheckpointException(
-            "%s is in use by a running job, whose program %s. To read its checkpoints, use Checkpoint.latest. Otherwise use another directory, or wait until that job has ended"
+            "%s is in use by a running job that %s. To read its checkpoints, use Checkpoint.latest. Otherwise use another directory, or wait until that job has ended"
                 .formatted(location.path(), change.get().how()));
       }
     }

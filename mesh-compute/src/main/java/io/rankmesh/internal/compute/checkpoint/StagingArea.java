@@ -110,6 +110,10 @@ record StagingArea(CheckpointDirectory directory, String name) {
     for (Path source : CheckpointDirectory.tree(draft)) {
       String name = CheckpointDirectory.nameOf(source, draft);
       Path target = checkpoint.resolve(name);
+      if (!target.endsWith(source.getFileName()) && !source.equals(draft)) {
+        throw new CheckpointException(
+            source + " has a name that is invalid in this locale; rename it");
+      }
       if (Files.isDirectory(source, NOFOLLOW_LINKS)) {
         createUnlessPresent(target);
         entries.add(Entry.ofDirectory(name));
@@ -118,7 +122,9 @@ record StagingArea(CheckpointDirectory directory, String name) {
           entries.add(Entry.scan(name, file, Manifest.Sink.NONE));
           file.force(true);
         }
-        PrivateDirectory.restrictTo(checkpoint, source);
+        if (!hasOtherNames(source)) {
+          PrivateDirectory.restrictTo(checkpoint, source);
+        }
         Files.move(source, target, ATOMIC_MOVE);
       } else {
         throw new CheckpointException(
@@ -131,6 +137,12 @@ record StagingArea(CheckpointDirectory directory, String name) {
       }
     }
     return entries;
+  }
+
+  /** Returns whether a file is a hard link, whose permissions are also those of the user's file. */
+  private static boolean hasOtherNames(Path file) throws IOException {
+    return file.getFileSystem().supportedFileAttributeViews().contains("unix")
+        && (int) Files.getAttribute(file, "unix:nlink") > 1;
   }
 
   private static void createUnlessPresent(Path directory) throws IOException {
@@ -189,7 +201,9 @@ record StagingArea(CheckpointDirectory directory, String name) {
     String why =
         Files.notExists(path())
             ? "another job has taken over the directory, or it was deleted; give each job its own"
-            : e + (e instanceof IOException ? "; check the free space and the permissions" : "");
+            : e instanceof IOException
+                ? e + "; check the free space and the permissions"
+                : "the code that saves its files threw " + e;
     return new CheckpointException("cannot write " + directory.path(number) + ": " + why, e);
   }
 

@@ -80,7 +80,7 @@ sealed class StoredCheckpoint implements Checkpoint permits PinnedCheckpoint {
       return codec.deserialize(bytes.array(), type);
     } catch (IllegalArgumentException e) {
       throw new CheckpointException(
-          "%s is intact, but can't be restored: %s. Use the classes of the program that wrote it"
+          "%s is intact, but can't be restored: %s. Put the classes of the program that wrote it on the class path"
               .formatted(path.resolve(entry.name()), e.getMessage()),
           e);
     }
@@ -100,11 +100,14 @@ sealed class StoredCheckpoint implements Checkpoint permits PinnedCheckpoint {
   @Override
   public Path file(String name) {
     Path wanted = Path.of(FILES, name).normalize();
+    Entry exact = name.endsWith("/") ? null : entries.get(FILES + name);
     List<Entry> parts =
-        manifest.entries().stream()
-            .filter(entry -> entry.name().startsWith(FILES))
-            .filter(entry -> Path.of(entry.name()).startsWith(wanted))
-            .toList();
+        exact != null && !exact.isDirectory()
+            ? List.of(exact)
+            : manifest.entries().stream()
+                .filter(entry -> entry.name().startsWith(FILES))
+                .filter(entry -> Path.of(entry.name()).startsWith(wanted))
+                .toList();
     if (parts.isEmpty()) {
       List<String> names = fileNames();
       throw new IllegalArgumentException(
@@ -138,6 +141,11 @@ sealed class StoredCheckpoint implements Checkpoint permits PinnedCheckpoint {
     }
     if (index == 0 && entries.containsKey(FILES)) {
       Path files = path.resolve(FILES);
+      for (Entry entry : manifest.entries()) {
+        if (entry.isDirectory() && !Files.isDirectory(path.resolve(entry.name()))) {
+          throw damaged(path.resolve(entry.name()) + " is missing");
+        }
+      }
       try {
         for (Path file : CheckpointDirectory.tree(files)) {
           if (!entries.containsKey(CheckpointDirectory.nameOf(file, files))

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.compute.closure;
 
+import io.rankmesh.internal.settings.Settings;
 import java.lang.invoke.MethodHandleInfo;
 import java.lang.invoke.SerializedLambda;
 import java.lang.reflect.Field;
@@ -81,6 +82,9 @@ final class CapturedValues {
   }
 
   private void add(String key, String name, String suffix, @Nullable Object value, int depth) {
+    if (Settings.isSecret(name)) {
+      return; // a digest of its own would make a weak secret easy to guess
+    }
     if (value instanceof Record && depth < MAX_DEPTH) {
       fields(value)
           .forEach(

@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -123,14 +124,18 @@ final class Attempt {
         withStack && running != null
             ? Stream.of(running.getStackTrace()).map(StackTraceElement::toString).toList()
             : List.of();
-    int call = frames.size() - 1;
-    while (call > 0 && !frames.get(call).contains(GroupCommunicator.class.getName())) {
-      call--;
-    }
+    List<String> shown =
+        frames.subList(0, Math.max(0, outermost(frames, Attempt.class.getName() + ".call(")));
+    int call = awaited.isEmpty() ? 0 : outermost(shown, GroupCommunicator.class.getName());
     return new JobMember.Status(
-        true,
-        awaited,
-        frames.stream().skip(awaited.isEmpty() ? 0 : Math.max(0, call)).limit(MAX_FRAMES).toList());
+        true, awaited, shown.stream().skip(Math.max(0, call)).limit(MAX_FRAMES).toList());
+  }
+
+  private static int outermost(List<String> frames, String text) {
+    return IntStream.range(0, frames.size())
+        .filter(i -> frames.get(i).contains(text))
+        .max()
+        .orElse(-1);
   }
 
   /**

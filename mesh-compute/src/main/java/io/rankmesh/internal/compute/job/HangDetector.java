@@ -35,6 +35,7 @@ final class HangDetector {
   private final WorldId world;
   private final Duration timeout;
   private Duration elapsed = Duration.ZERO;
+  private Duration longestSilence = Duration.ZERO;
 
   /**
    * A job that hangs.
@@ -59,23 +60,24 @@ final class HangDetector {
   /** Starts the timeout again, at the start of an attempt and after a checkpoint. */
   void reset() {
     elapsed = Duration.ZERO;
+    longestSilence = Duration.ZERO;
   }
 
   /** Returns whether the next poll may find a hang, and so must ask for the stacks. */
   boolean isDue() {
-    return elapsed.compareTo(timeout) >= 0;
+    return elapsed.compareTo(timeout.plus(longestSilence)) >= 0;
   }
 
   /**
-   * Records a poll that all ranks have answered. A slow one turns the clock back by its duration,
-   * because TCP may take as long again to resume the connections between the ranks.
+   * Records a poll that all ranks have answered. The slowest one extends the timeout by its
+   * duration, because TCP may take as long again to resume the connections between the ranks.
    *
    * @param statuses by rank in the world
    * @return the hang, if the timeout has passed; it then starts again
    */
   Optional<Hang> onPolled(Duration took, Map<Integer, Status> statuses) {
     if (took.compareTo(SLOW_POLL) > 0) {
-      elapsed = Collections.max(List.of(Duration.ZERO, elapsed.minus(took)));
+      longestSilence = Collections.max(List.of(longestSilence, took));
     } else if (!isDue()) {
       elapsed = elapsed.plus(interval());
     } else if (statuses.values().stream().anyMatch(Status::isRunning)) {

@@ -388,16 +388,17 @@ public final class Job {
    * world would not restart them, only the job fails.
    */
   private void onHang(HangDetector.Hang hang, CachedWorld copy) {
-    context.getLog().warn("{}\n{}", hang.summary(), hang.stacks());
     boolean recovers = ranks.restartsLostRanks();
+    boolean kills = recovers && !hang.culprits().isEmpty();
+    String action = kills ? "; killing " + ranks.id() + "[" + hang.culprits() + "]" : "";
+    context.getLog().warn("{}{}\n{}", hang.summary(), action, hang.stacks());
     String remedy =
         recovers
             ? ""
             : "; create the world withRespawn() to resume after a hang, or allow more time";
     state.onHang(
-        new Fault(hang.firstRank(), recovers, hang.summary() + remedy, Optional.empty()),
-        recovers && !hang.culprits().isEmpty());
-    if (recovers) {
+        new Fault(hang.firstRank(), recovers, hang.summary() + remedy, Optional.empty()), kills);
+    if (kills) {
       hang.culprits().stream()
           .forEach(rank -> world.killHung(copy.rank(rank).proc().orElseThrow()));
     }

@@ -349,6 +349,30 @@ class CheckpointDirectoryTest {
   }
 
   @Test
+  void leavesThePermissionsOfALinkedFile(@TempDir Path live) throws IOException {
+    var readable = PosixFilePermissions.fromString("rw-r--r--");
+    Path table = Files.setPosixFilePermissions(Files.createFile(live.resolve("table")), readable);
+    staging.begin(3);
+
+    staging.save(3, 0, draft -> Files.createLink(draft.resolve("table"), table));
+
+    assertThat(Files.getPosixFilePermissions(table)).isEqualTo(readable);
+  }
+
+  @Test
+  @DisplayName("CO-11: a missing directory is damage, even if it was empty")
+  void reportsAMissingDirectory() throws IOException {
+    staging.begin(3);
+    List<Entry> entries = new ArrayList<>(write(staging, 3, 0));
+    entries.addAll(staging.save(3, 0, draft -> Files.createDirectory(draft.resolve("empty"))));
+    staging.commit(manifest(staging, 3, List.of(entries)));
+
+    Files.delete(last().file("empty"));
+
+    assertThatThrownBy(() -> last().verifyFiles(0, 1)).hasMessageContaining("empty is missing");
+  }
+
+  @Test
   @DisplayName("CO-11: a file that was added to the saved ones is an error, unless it is empty")
   void reportsAddedFiles() throws IOException {
     Path added = Files.createFile(last().directory().resolve("journal"));

@@ -52,11 +52,13 @@ class HangDetectorTest {
 
   @Test
   @DisplayName("CO-17: a silence does not count, and the ranks get as long again to reconnect")
-  void turnsTheClockBackAfterASilence() {
+  void extendsTheTimeoutByTheLongestSilence() {
     Duration silence = Duration.ofSeconds(30);
     pollFor(TIMEOUT, BUSY);
 
-    assertThat(detector.onPolled(silence, Map.of(0, BUSY))).isEmpty();
+    for (int repeated = 0; repeated < 3; repeated++) {
+      assertThat(detector.onPolled(silence, Map.of(0, BUSY))).isEmpty();
+    }
 
     assertThat(pollFor(silence, BUSY)).isEmpty();
     assertThat(pollFor(detector.interval(), BUSY)).isPresent();

@@ -14,6 +14,7 @@ import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.PendingRuns;
+import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.SystemMessage.ProcSupervisionState;
 import io.rankmesh.protocol.system.WorldRequest;
@@ -26,13 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.regex.Pattern;
 
 /** Creates snapshots of the worlds for users and tools. */
 public record Snapshots(MeshState state) {
-  private static final Pattern SECRET =
-      Pattern.compile("(?i)passw(or)?d|secret|credential|(token|(api|access|private).?key)$");
-
   public List<WorldSnapshot> matching(SnapshotFilter filter) {
     return state.worlds().stream()
         .filter(world -> filter.matchesWorld(world.id(), world.uid(), world.labels()))
@@ -115,7 +112,7 @@ public record Snapshots(MeshState state) {
    * could be guessed from the digest, and may be rotated.
    */
   private static String digest(String name, String value) {
-    String text = SECRET.matcher(name).find() ? name : name + "=" + value;
+    String text = Settings.isSecret(name) ? name : name + "=" + value;
     return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
   }
 
