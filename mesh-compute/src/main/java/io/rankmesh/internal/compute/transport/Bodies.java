@@ -27,7 +27,7 @@ final class Bodies {
   private Bodies() {}
 
   /** What a writer and a reader have in common: their slots, and a buffer for packed elements. */
-  private abstract static class Side implements AutoCloseable {
+  abstract static class Side implements AutoCloseable {
     final Wire wire;
     final Path directory;
     Optional<SharedSlots> slots = Optional.empty();
