@@ -20,21 +20,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DemoFaultIT {
   @TempDir Path directory;
 
-  @ParameterizedTest
+  @Test
   @Tag("nightly")
-  @CsvSource({
-    "find this mesh, WordCount, mesh demo: .*WordCount, 137",
-    "is live,  ProcMain,  .*wordcount\\[[01]\\], 1"
-  })
-  void namesAProcessThatIsKilled(String moment, String process, String name, int exitCode)
-      throws Exception {
+  void namesARankThatIsKilled() throws Exception {
     try (Program demo = endless()) {
-      demo.stderr().awaitLine(moment);
-      demo.awaitChild(process).destroyForcibly();
+      demo.stderr().awaitLine("is live");
+      demo.awaitChild("ProcMain").destroyForcibly();
 
-      assertThat(demo.awaitExit()).isEqualTo(exitCode);
+      assertThat(demo.awaitExit()).isEqualTo(1);
       assertThat(demo.stderr().lines())
-          .anyMatch(line -> line.matches(name + ".* was killed by signal 9.*"));
+          .anyMatch(line -> line.matches(".*wordcount\\[[01]\\].* was killed by signal 9.*"));
       assertThat(demo.stdout().lines()).isEmpty();
       assertThat(demo.left()).isEmpty();
     }

@@ -25,12 +25,12 @@ class TakeoverIT {
     try (RunningMesh mesh = new RunningMesh("mesh.system.subscription-timeout=20s");
         Program first = run(mesh)) {
       assertTotals(first, "none");
-      killDriver(first);
+      first.send(Signal.KILL);
       first.awaitExit();
 
       try (Program second = run(mesh)) {
         assertTotals(second, "[2, 2]");
-        killDriver(second);
+        second.send(Signal.KILL);
       }
 
       Files.writeString(classes.resolve("changed.txt"), "another version");
@@ -49,9 +49,5 @@ class TakeoverIT {
   private static void assertTotals(Program program, String previous) {
     assertThat(program.stdout().awaitLine("previous")).isEqualTo("previous: " + previous);
     assertThat(program.stdout().awaitLine("totals")).isEqualTo("totals: [1, 1]");
-  }
-
-  private static void killDriver(Program program) {
-    Signal.KILL.sendTo(program.awaitChild(".args " + RestartedDriver.class.getName()).pid());
   }
 }

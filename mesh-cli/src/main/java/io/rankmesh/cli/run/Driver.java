@@ -44,6 +44,10 @@ public final class Driver implements Workload {
               + " --driver-option=-Xmx8g\n")
           .getBytes(UTF_8);
 
+  /** The messages of an OutOfMemoryError that concern the heap. */
+  private static final List<String> HEAP_ERRORS =
+      List.of("Java heap space", "GC overhead limit exceeded");
+
   /** The driver whose main method is due, once its command has returned. */
   private static Optional<Driver> pending = Optional.empty();
 
@@ -113,12 +117,17 @@ public final class Driver implements Workload {
     try {
       application.callMain(arguments);
     } catch (Throwable e) {
-      code = ExitCode.SOFTWARE;
-      if (e instanceof OutOfMemoryError || e.getCause() instanceof OutOfMemoryError) {
+      code = code == ExitCode.OK ? ExitCode.SOFTWARE : code; // unless a signal is ending the JVM
+      if (isHeapFull(e) || isHeapFull(e.getCause())) {
         onOutOfMemory();
       }
       throw e;
     }
+  }
+
+  private static boolean isHeapFull(@Nullable Throwable error) {
+    return error instanceof OutOfMemoryError
+        && HEAP_ERRORS.contains(String.valueOf(error.getMessage()));
   }
 
   /** Tells the user without allocating, because the heap may still be full. */
@@ -136,6 +145,11 @@ public final class Driver implements Workload {
       onOutOfMemory();
     } catch (Exception | Error e) {
       System.err.println(name + ": " + Words.printable(Throwables.message(e)));
+      if (mesh.completeExceptionally(
+          e)) { // the mesh has not started, so the application's hooks may still run
+        finished.countDown();
+        System.exit(ExitCode.SOFTWARE);
+      }
     }
     return ExitCode.SOFTWARE;
   }

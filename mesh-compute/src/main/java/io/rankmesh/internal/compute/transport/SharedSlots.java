@@ -39,8 +39,11 @@ import org.slf4j.LoggerFactory;
 final class SharedSlots implements AutoCloseable {
   static final int SLOT_BYTES = 512 << 10;
 
-  /** The most rings that a JVM maps, for writing or reading. Other connections use the socket. */
-  static final int MAX_RINGS = 32;
+  /**
+   * The most rings that a JVM writes to, and the most that it reads from. Other connections use the
+   * socket.
+   */
+  static final int MAX_RINGS = 16;
 
   private static final Logger LOG = LoggerFactory.getLogger(SharedSlots.class);
   private static final int SLOTS = 4;
@@ -59,14 +62,17 @@ final class SharedSlots implements AutoCloseable {
   private static final long POLL_NANOS = Duration.ofMillis(1).toNanos() / 10;
   private static final VarHandle LONGS =
       MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
-  private static final Semaphore RINGS = new Semaphore(MAX_RINGS);
+  private static final Semaphore WRITING = new Semaphore(MAX_RINGS);
+  private static final Semaphore READING = new Semaphore(MAX_RINGS);
 
+  private final Semaphore limit;
   private final UUID id;
   private final FileChannel file;
   private final ByteBuffer memory;
   private long position; // the number of slots that this side has filled or emptied
 
-  private SharedSlots(UUID id, FileChannel file) throws IOException {
+  private SharedSlots(Semaphore limit, UUID id, FileChannel file) throws IOException {
+    this.limit = limit;
     this.id = id;
     this.file = file;
     this.memory = file.map(FileChannel.MapMode.READ_WRITE, 0, FILE_BYTES);
@@ -75,6 +81,7 @@ final class SharedSlots implements AutoCloseable {
   /** Creates a ring to write to. Returns empty if the memory can't be had. */
   static Optional<SharedSlots> create(Path directory) {
     return withinLimit(
+        WRITING,
         () -> {
           if (!directory.isAbsolute()
               || directory.toFile().getUsableSpace() < SPARE_BYTES + FILE_BYTES) {
@@ -89,7 +96,7 @@ final class SharedSlots implements AutoCloseable {
                       PosixFilePermissions.fromString("rw-------")));
           try {
             reserve(file, id);
-            return new SharedSlots(id, file);
+            return new SharedSlots(WRITING, id, file);
           } catch (IOException e) {
             file.close();
             throw e;
@@ -114,6 +121,7 @@ final class SharedSlots implements AutoCloseable {
    */
   static Optional<SharedSlots> join(Path directory, long pid, UUID id) {
     return withinLimit(
+        READING,
         () -> {
           Path descriptor = descriptorOf(pid, pathOf(directory.toRealPath(), id) + " (deleted)");
           if (!Files.getOwner(descriptor).getName().equals(PrivateDirectory.user())) {
@@ -125,7 +133,7 @@ final class SharedSlots implements AutoCloseable {
             if (file.size() != FILE_BYTES || !header.flip().equals(bytesOf(id))) {
               throw new IOException(descriptor + " is another file");
             }
-            SharedSlots ring = new SharedSlots(id, file);
+            SharedSlots ring = new SharedSlots(READING, id, file);
             LONGS.setRelease(ring.memory, EMPTIED, 0L);
             return ring;
           }
@@ -145,15 +153,15 @@ final class SharedSlots implements AutoCloseable {
     throw new IOException("process " + pid + " does not have " + target);
   }
 
-  private static Optional<SharedSlots> withinLimit(Callable<SharedSlots> open) {
-    if (!RINGS.tryAcquire()) {
+  private static Optional<SharedSlots> withinLimit(Semaphore limit, Callable<SharedSlots> open) {
+    if (!limit.tryAcquire()) {
       LOG.debug("a connection uses no shared memory, because {} others do", MAX_RINGS);
       return Optional.empty();
     }
     try {
       return Optional.of(open.call());
     } catch (Exception e) {
-      RINGS.release();
+      limit.release();
       LOG.debug("a connection uses no shared memory: {}", e.toString());
       return Optional.empty();
     }
@@ -221,6 +229,6 @@ final class SharedSlots implements AutoCloseable {
     } catch (ReflectiveOperationException | RuntimeException e) {
       LOG.debug("cannot unmap shared memory", e);
     }
-    RINGS.release();
+    limit.release();
   }
 }
