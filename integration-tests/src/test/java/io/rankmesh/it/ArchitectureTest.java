@@ -27,6 +27,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.cli.Main;
+import io.rankmesh.cli.run.Driver;
 import io.rankmesh.internal.controlplane.WorldStore;
 import io.rankmesh.internal.launch.ProcMain;
 import io.rankmesh.internal.time.WallClock;
@@ -519,6 +520,8 @@ class ArchitectureTest {
     noClasses()
         .that()
         .areNotAssignableTo(Main.class)
+        .and()
+        .areNotAssignableTo(Driver.class) // runs the main method of an application
         .and()
         .areNotAssignableTo(ProcMain.class)
         .and()
