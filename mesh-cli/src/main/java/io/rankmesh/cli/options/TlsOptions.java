@@ -1,7 +1,5 @@
 package io.rankmesh.cli.options;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.TlsKeys;
 import java.nio.file.Path;
@@ -47,12 +45,8 @@ public final class TlsOptions {
         : directory.map(TlsKeys::in).map(node::withTls).orElse(node);
   }
 
-  /** Returns settings that include the options, for another JVM. */
-  public Config applyTo(Config settings) {
-    Optional<String> value =
-        insecure ? Optional.of("off") : directory.map(keys -> keys.toAbsolutePath().toString());
-    return value
-        .map(chosen -> settings.withValue(SETTING, ConfigValueFactory.fromAnyRef(chosen)))
-        .orElse(settings);
+  /** Throws if the selected keys can't be used, so that no application starts in vain. */
+  public void check() {
+    directory.ifPresent(TlsKeys::in);
   }
 }

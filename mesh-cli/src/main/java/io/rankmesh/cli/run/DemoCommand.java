@@ -85,6 +85,7 @@ public final class DemoCommand implements Callable<Integer> {
     if (json) {
       arguments.add("--json");
     }
+    tls.check();
     tls.warnIfInsecure();
     JobWorlds worlds =
         JobWorlds.withNewId(ConfigFactory.load().getDuration("mesh.client.grace-period"));

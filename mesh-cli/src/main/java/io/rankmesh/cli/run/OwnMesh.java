@@ -57,7 +57,6 @@ final class OwnMesh implements RunMesh {
       TlsOptions tls,
       JobWorlds worlds,
       Consumer<String> messages) {
-    tls.applyTo(NodeConfig.detached()); // rejects bad keys with their own message
     this.hosts = hosts;
     this.settings =
         settings.withFallback(DEFAULTS).withFallback(ConfigFactory.defaultApplication());

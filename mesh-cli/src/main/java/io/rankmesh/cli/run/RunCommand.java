@@ -161,6 +161,7 @@ public final class RunCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     recovery.check();
     programOptions.check();
+    node.tls().check();
     Config settings = http.settings().withFallback(node.file());
     boolean isShared = node.namesMesh();
     if (isShared && hosts.isPresent()) {
