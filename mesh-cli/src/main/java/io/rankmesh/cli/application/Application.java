@@ -133,7 +133,7 @@ public record Application(List<Path> classPath, String mainClass) {
                     method.getParameterCount() == 0
                         || Arrays.equals(
                             method.getParameterTypes(), new Class<?>[] {String[].class}))
-            .max(Comparator.comparing(Method::getParameterCount))
+            .max(Comparator.comparingInt(Method::getParameterCount))
             .orElseThrow(() -> new IllegalArgumentException(mainClass + " has no main method"));
     main.setAccessible(true);
     MethodHandle call = MethodHandles.lookup().unreflect(main).asFixedArity();

@@ -20,8 +20,9 @@ class TlsOptionsTest {
     Config none = ConfigFactory.empty();
 
     assertThat(parse().applyTo(node)).isSameAs(node);
-    assertThat(parse().applyTo(none)).isEqualTo(none);
-    assertThat(parse("--insecure").applyTo(none).getString("mesh.tls")).isEqualTo("off");
+    assertThat(
+            parse("--insecure").applyTo(node).over(none).getString("akka.remote.artery.transport"))
+        .isEqualTo("tcp");
   }
 
   @Test
@@ -29,8 +30,7 @@ class TlsOptionsTest {
   void usesOnlyTheGivenKeys(@TempDir Path empty) {
     TlsOptions options = parse("--tls=" + empty);
 
-    assertThat(options.applyTo(ConfigFactory.empty()).getString("mesh.tls"))
-        .isEqualTo(empty.toString());
+    assertThatThrownBy(options::check).hasMessageContaining(empty.toString());
     assertThatThrownBy(() -> options.applyTo(NodeConfig.detached()))
         .hasMessageContaining("is missing");
   }

@@ -135,7 +135,8 @@ sealed class StoredCheckpoint implements Checkpoint permits PinnedCheckpoint {
    * ones, such as lock files.
    */
   void verifyFiles(int index, int size) {
-    List<Entry> bySize = savedFiles().stream().sorted(Comparator.comparingLong(Entry::size)).toList();
+    List<Entry> bySize =
+        savedFiles().stream().sorted(Comparator.comparingLong(Entry::size)).toList();
     for (int next = index; next < bySize.size(); next += size) {
       read(bySize.get(next), Sink.NONE);
     }
