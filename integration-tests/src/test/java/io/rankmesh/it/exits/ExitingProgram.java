@@ -1,5 +1,6 @@
 package io.rankmesh.it.exits;
 
+import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
@@ -23,8 +24,12 @@ public final class ExitingProgram {
       Thread.currentThread().join();
     }
     ClassLoader.getSystemClassLoader().loadClass(ExitingProgram.class.getName());
+    System.setProperty("own.greeting", System.getProperty("greeting", ""));
     System.out.println(
-        "pid " + ProcessHandle.current().pid() + ", " + System.getProperty("greeting"));
+        "pid "
+            + ProcessHandle.current().pid()
+            + ", "
+            + ConfigFactory.load().getString("own.greeting"));
     World world = Mesh.connect().createWorld(WorldSpec.named("w").withJvmProcs()).join();
     if (args[0].equals("return")) {
       System.out.close();

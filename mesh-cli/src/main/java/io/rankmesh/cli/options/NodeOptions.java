@@ -206,12 +206,21 @@ public final class NodeOptions {
     }
   }
 
+  /**
+   * Resolves settings over the system properties and the reference.conf files. Unlike {@link
+   * ConfigFactory#load}, it does not cache the properties, which an application may still set.
+   */
+  public static Config overReference(Config settings) {
+    return settings
+        .withFallback(ConfigFactory.parseProperties(System.getProperties()))
+        .withFallback(ConfigFactory.parseResources("reference.conf"))
+        .resolve();
+  }
+
   /** Resolves the substitutions of a file, so that {@code +=} appends to the default of a list. */
   private static Config resolve(Config file) {
     Config overDefaults =
-        file.withFallback(ConfigFactory.parseResources("mesh-program.conf"))
-            .withFallback(ConfigFactory.defaultReference())
-            .resolve();
+        overReference(file.withFallback(ConfigFactory.parseResources("mesh-program.conf")));
     Config resolved = file.resolve();
     for (var setting : resolved.entrySet()) {
       if (setting.getValue() instanceof ConfigList) {

@@ -3,7 +3,9 @@ package io.rankmesh.cli.output;
 import io.rankmesh.internal.os.Exits;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.channels.Channels;
@@ -48,22 +50,29 @@ public enum StandardStream {
    * lost.
    */
   public static void keepOpen() {
-    System.setOut(STDOUT.unclosable());
-    System.setErr(STDERR.unclosable());
+    System.setOut(STDOUT.unclosable(System.out));
+    System.setErr(STDERR.unclosable(System.err));
     rememberSystemStreams();
   }
 
-  private PrintStream unclosable() {
+  PrintStream unclosable(PrintStream original) {
     String encoding =
         System.getProperty(this + ".encoding", System.getProperty("sun." + this + ".encoding", ""));
     Charset charset = encoding.isEmpty() ? Charset.defaultCharset() : Charset.forName(encoding);
-    PrintStream original = printStream();
-    return new PrintStream(original, true, charset) {
-      @Override
-      public void close() {
-        flush();
-      }
-    };
+    OutputStream unclosable =
+        new FilterOutputStream(original) {
+          @Override
+          public void write(byte[] bytes, int from, int count) throws IOException {
+            out.write(bytes, from, count);
+          }
+
+          @Override
+          public void close() throws IOException {
+            flush();
+          }
+        };
+    // A subclass would write a line and its end separately, and a rank's line could come between.
+    return new PrintStream(unclosable, true, charset);
   }
 
   /** Returns whether both streams lead to the same file, pipe or terminal. */

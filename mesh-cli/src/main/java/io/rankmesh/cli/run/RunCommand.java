@@ -242,7 +242,10 @@ public final class RunCommand implements Callable<Integer> {
   }
 
   private static Config client(Config settings) {
-    return ConfigFactory.load(settings.withFallback(ConfigFactory.defaultApplication()))
+    return NodeOptions.overReference(
+            ConfigFactory.parseProperties(System.getProperties())
+                .withFallback(settings)
+                .withFallback(ConfigFactory.defaultApplication()))
         .getConfig("mesh.client");
   }
 
