@@ -57,6 +57,10 @@ class ApplicationTest {
     assertThat(application.mainClass()).isEqualTo("Job");
     assertThat(application.classPath().get(0).resolve("Job.class")).exists();
     assertThat(directory).isDirectoryNotContaining("glob:**.class");
+    Path classes = application.classPath().get(0);
+    for (Path built : List.of(classes.resolve("Job.class"), classes, classes.getParent())) {
+      Files.delete(built);
+    }
   }
 
   @Test
