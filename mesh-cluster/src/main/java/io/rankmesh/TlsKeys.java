@@ -6,13 +6,15 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import io.rankmesh.admin.MeshCommands;
-import io.rankmesh.internal.os.Exits;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.os.PrivateDirectory;
+import io.rankmesh.internal.os.Processes;
+import io.rankmesh.internal.os.TemporaryFiles;
+import io.rankmesh.internal.shell.JvmOptions;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.Charset;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -75,10 +77,10 @@ public final class TlsKeys {
   /**
    * Returns the keys of this user, creating them on first use. They are in {@code rankmesh/keys}
    * under {@code $XDG_STATE_HOME} or {@code ~/.local/state}. If that directory cannot be created,
-   * they are in {@code /tmp/rankmesh-keys-USER}.
+   * they are in {@code rankmesh-keys-USER} in the temporary directory.
    */
   public static TlsKeys ofUser() {
-    return ofUser(System.getenv(), Path.of(System.getProperty("java.io.tmpdir")));
+    return ofUser(System.getenv(), TemporaryFiles.directory());
   }
 
   static TlsKeys ofUser(Map<String, String> environment, Path temporary) {
@@ -105,7 +107,7 @@ public final class TlsKeys {
 
   /** Returns new keys that are deleted when this JVM exits. */
   public static TlsKeys temporary() {
-    Path directory = Path.of(System.getProperty("java.io.tmpdir"), "rankmesh-" + UUID.randomUUID());
+    Path directory = TemporaryFiles.directory().resolve("rankmesh-" + UUID.randomUUID());
     directory.toFile().deleteOnExit();
     directory.resolve(FILE).toFile().deleteOnExit();
     return create(directory);
@@ -126,7 +128,7 @@ public final class TlsKeys {
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "keys %s: can't be created: %s; create keys elsewhere with `mesh tls new DIR`, and use --tls DIR"
-              .formatted(directory, reason(e)),
+              .formatted(directory, Throwables.message(e)),
           e);
     }
     return in(directory);
@@ -166,13 +168,11 @@ public final class TlsKeys {
     command.addAll(List.of(KEYTOOL_OPTIONS.split(" ")));
     command.addAll(List.of("-alias", ALIAS, "-storepass", PASSWORD, "-keystore", file.toString()));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder
-        .environment()
-        .remove("JAVA_TOOL_OPTIONS"); // could start an agent on a port that this JVM uses
-    Process keytool = builder.start();
+    builder.environment().putAll(JvmOptions.withoutAgents(System.getenv()));
+    Process keytool = Processes.start(builder);
     keytool.getOutputStream().close();
     String output = new String(keytool.getInputStream().readAllBytes(), Charset.defaultCharset());
-    if (Exits.await(keytool) != 0) {
+    if (Processes.await(keytool) != 0) {
       throw new IOException("keytool failed: " + output.strip());
     }
   }
@@ -205,7 +205,7 @@ public final class TlsKeys {
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalArgumentException(
           "keys %s: can't be read: %s; use an intact copy that belongs to user %s"
-              .formatted(directory, reason(e), PrivateDirectory.user()),
+              .formatted(directory, Throwables.message(e), PrivateDirectory.user()),
           e);
     }
   }
@@ -233,16 +233,6 @@ public final class TlsKeys {
               .formatted(file, e),
           e);
     }
-  }
-
-  /**
-   * Describes an exception for an error message. The text includes the class of a
-   * FileSystemException, whose message may be only a path.
-   */
-  private static String reason(Exception e) {
-    return e instanceof FileSystemException || e.getMessage() == null
-        ? e.toString()
-        : e.getMessage();
   }
 
   /**

@@ -30,6 +30,7 @@ import io.rankmesh.cli.Main;
 import io.rankmesh.cli.run.Driver;
 import io.rankmesh.internal.controlplane.WorldStore;
 import io.rankmesh.internal.launch.ProcMain;
+import io.rankmesh.internal.os.Processes;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.ProtocolMessage;
 import java.util.Arrays;
@@ -379,7 +380,7 @@ class ArchitectureTest {
         .resideOutsideOfPackages(packages("examples..", "benchmarks.."))
         .should()
         .accessTargetWhere(target(fullNameMatching(SHARED_THREADS)))
-        .because("an application may occupy these threads; use Background or Exits")
+        .because("an application may occupy these threads; use Background or Processes")
         .check(MAIN);
   }
 
@@ -453,6 +454,43 @@ class ArchitectureTest {
         .should()
         .accessTargetWhere(target(name("resolveActorRef")))
         .because("Artery may drop all messages to a reference without a uid; use TypedSelection")
+        .check(MAIN);
+  }
+
+  @Test
+  void connectsThroughNoProxy() {
+    noClasses()
+        .should()
+        .accessTargetWhere(
+            target(fullNameMatching("java.net.(Socket.<init>[(](?!java.net.Proxy)|http[.]).*")))
+        .because("the JVM's proxy settings would apply; use new Socket(Proxy.NO_PROXY)")
+        .check(MAIN);
+  }
+
+  @Test
+  void takesNoZombieForAlive() {
+    noClasses()
+        .that()
+        .doNotBelongToAnyOf(Processes.class)
+        .should()
+        .accessTargetWhere(target(fullNameMatching("java.lang.ProcessHandle.isAlive.*")))
+        .check(MAIN);
+  }
+
+  /** The exceptions handle the error of a refused thread, or fail one sample with it. */
+  @Test
+  void outlastsAShortageOfThreads() {
+    String throwing =
+        "java.lang.ProcessBuilder.start.*|java.util.concurrent.(Executors.new|\\w*ThreadPoolExecutor.<init>).*";
+    noClasses()
+        .that()
+        .resideInAPackage(ROOT + "internal..")
+        .and()
+        .haveNameNotMatching(
+            ".*[.](Processes|Threads|RetryingPool|ParentThreads|BlockingTasks|UsageSampler|ProcMeter)")
+        .should()
+        .accessTargetWhere(target(fullNameMatching(throwing)))
+        .because("an OutOfMemoryError in an actor exits the JVM; use RetryingPool or Processes")
         .check(MAIN);
   }
 

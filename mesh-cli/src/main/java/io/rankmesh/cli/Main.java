@@ -22,6 +22,7 @@ import io.rankmesh.cli.run.RunCommand;
 import io.rankmesh.cli.top.TopCommand;
 import io.rankmesh.cli.world.RankCommand;
 import io.rankmesh.cli.world.WorldCommand;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.os.Platform;
 import io.rankmesh.internal.shell.NativeText;
 import io.rankmesh.internal.view.Words;
@@ -146,7 +147,7 @@ public final class Main extends RootCommand {
     line.setParameterExceptionHandler((invalid, arguments) -> explain(invalid));
     line.setExecutionExceptionHandler(
         (failure, command, parsed) -> {
-          String reason = failure.getMessage() == null ? failure.toString() : failure.getMessage();
+          String reason = Throwables.message(failure);
           String name = command.getCommandSpec().qualifiedName();
           command.getErr().println(name + ": " + Words.printable(reason)); // may quote a rank
           return ExitCode.SOFTWARE;

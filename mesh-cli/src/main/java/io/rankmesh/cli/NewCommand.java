@@ -1,6 +1,7 @@
 package io.rankmesh.cli;
 
 import io.rankmesh.admin.MeshCommands;
+import io.rankmesh.internal.error.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -70,7 +71,11 @@ final class NewCommand implements Callable<Integer> {
     for (String file : files) {
       Path target = directory.resolve(file);
       Files.createDirectories(target.getParent());
-      Files.writeString(target, template(templates + target.getFileName()).replace("my-app", name));
+      FileErrors.naming(
+          target,
+          () ->
+              Files.writeString(
+                  target, template(templates + target.getFileName()).replace("my-app", name)));
     }
   }
 

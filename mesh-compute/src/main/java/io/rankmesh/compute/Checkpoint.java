@@ -70,7 +70,7 @@ public interface Checkpoint extends AutoCloseable {
    * checksums. Do not change it.
    *
    * <p>In a job, the path leads into the checkpoint, and is valid until the job has committed two
-   * more. After {@link #latest}, it leads to a copy under {@code java.io.tmpdir}, which {@link
+   * more. After {@link #latest}, it leads to a copy in the temporary directory, which {@link
    * #close} deletes.
    *
    * @param name relative to the directory that the {@link FileSaver} got

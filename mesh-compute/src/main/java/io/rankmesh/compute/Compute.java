@@ -18,6 +18,7 @@ import io.rankmesh.internal.compute.job.JobMember;
 import io.rankmesh.internal.compute.task.ProgressBar;
 import io.rankmesh.internal.compute.task.TaskMap;
 import io.rankmesh.internal.concurrent.Callbacks;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.topology.ValueMesh;
 import java.io.Serializable;
@@ -208,7 +209,7 @@ public final class Compute {
               }
             },
             callbacks);
-    result.whenComplete((value, failure) -> job.cancel(false));
+    Futures.always(result, () -> job.cancel(false));
     return result;
   }
 

@@ -18,6 +18,7 @@ import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import com.typesafe.config.Config;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Futures;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -86,7 +87,7 @@ final class ConnectionLimits {
   /** Closes a connection beyond the limit, so that its client fails fast instead of queueing. */
   private NotUsed admit(KillSwitch connection, CompletionStage<Done> closed) {
     if (permits.tryAcquire()) {
-      closed.whenComplete((done, failure) -> permits.release());
+      Futures.always(closed, permits::release);
     } else {
       connection.shutdown();
     }

@@ -22,6 +22,7 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.http.EventBuffer.Entry;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.feed.EventFeed;
 import io.rankmesh.internal.feed.ReplyCache;
 import io.rankmesh.internal.time.WallClock;
@@ -155,8 +156,7 @@ final class EventStreams implements AutoCloseable {
         .keepAlive(settings.heartbeat(), ServerSentEvent::heartbeat)
         .via(closing.flow())
         .watchTermination(
-            (none, done) ->
-                Background.fromAkka(done).whenComplete((ok, failure) -> permits.release()))
+            (none, done) -> Futures.always(Background.fromAkka(done), permits::release))
         .preMaterialize(materializer)
         .second();
   }

@@ -5,6 +5,7 @@ import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
 import static java.util.Objects.requireNonNull;
 
+import io.rankmesh.internal.error.FileErrors;
 import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -81,7 +82,8 @@ final class TokenFile implements AutoCloseable {
     byte[] random = new byte[RANDOM_BYTES];
     new SecureRandom().nextBytes(random);
     Path file = Files.createTempFile(directory, "rankmesh-", ".token"); // only the user has access
-    return Files.writeString(file, HexFormat.of().formatHex(random) + "\n");
+    FileErrors.naming(file, () -> Files.writeString(file, HexFormat.of().formatHex(random) + "\n"));
+    return file;
   }
 
   private static boolean isOpenToOthers(Path file) throws IOException {

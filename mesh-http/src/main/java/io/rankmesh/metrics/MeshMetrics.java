@@ -11,6 +11,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.feed.EventFeed;
 import io.rankmesh.internal.feed.ReplyCache;
 import io.rankmesh.internal.settings.MeshProps;
@@ -129,8 +130,7 @@ public final class MeshMetrics implements MeterBinder, AutoCloseable {
   }
 
   private <T> CompletableFuture<Optional<T>> inTime(CompletableFuture<T> reply) {
-    return Background.completeOnTimeout(
-        reply.handle((value, failure) -> Optional.ofNullable(value)), Optional.empty(), timeout);
+    return Background.completeOnTimeout(Futures.attempt(reply), Optional.empty(), timeout);
   }
 
   private synchronized Done publish(

@@ -21,7 +21,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.concurrent.Background;
-import io.rankmesh.internal.os.Exits;
+import io.rankmesh.internal.os.Processes;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Shape;
@@ -239,7 +239,7 @@ public final class TestMesh implements AutoCloseable {
     } else {
       ProcessHandle process = process(proc);
       process.destroyForcibly();
-      value(Exits.of(process));
+      value(Processes.exitOf(process));
       paused.remove(proc.address());
     }
   }
@@ -316,13 +316,13 @@ public final class TestMesh implements AutoCloseable {
 
   private static ProcessHandle process(ProcInfo proc) {
     return ProcessHandle.of(proc.pid())
-        .filter(ProcessHandle::isAlive)
+        .filter(Processes::isRunning)
         .orElseThrow(() -> new IllegalStateException(proc.proc() + " has exited"));
   }
 
   private static void signal(String name, long pid) {
     try {
-      Exits.await(new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid).start());
+      Processes.await(new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid).start());
     } catch (IOException e) {
       throw new UncheckedIOException("can't run sh to signal process " + pid, e);
     }

@@ -2,6 +2,7 @@ package io.rankmesh.it.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.internal.shell.JvmOptions;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import java.io.IOException;
@@ -268,6 +269,68 @@ class LauncherIT {
       assertThat(program.awaitExit()).isZero();
       assertThat(program.stdout().text()).doesNotContain("UseSerialGC");
     }
+  }
+
+  private static String words(String options) {
+    return options.strip().replaceAll(" +", " ");
+  }
+
+  /** Prints the options that the JVM would get, from its variables and its arguments. */
+  private static final String OPTIONS =
+      "printenv JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; echo \"$*\"\n" + Sandbox.JAVA;
+
+  @Test
+  @DisplayName("SY-13: the script and JvmOptions remove the same agents from each variable")
+  void keepsAgentsFromShortCommands() throws Exception {
+    Sandbox sandbox = Sandbox.distribution(directory);
+    sandbox.archived();
+    sandbox.java(OPTIONS);
+    Path file = Files.writeString(directory.resolve("options"), "# site\n-Xrunjdwp:a\n-Dfile=1\n");
+    Map<String, String> site =
+        Map.of(
+            "JAVA_TOOL_OPTIONS",
+            "-agentlib:jdwp=address=5005 -Xmx1g -Dcom.sun.management.jmxremote.port=9010",
+            "JDK_JAVA_OPTIONS",
+            "'-javaagent:/my agent.jar' -javaagent:\"/an agent.jar\"=9404 -Dmy-javaagent:a=b @"
+                + file,
+            "_JAVA_OPTIONS",
+            "-XX:StartFlightRecording -ea \"-agentpath:/a b.so\" -XX:VMOptionsFile=" + file);
+    List<String> expected = List.of("-Xmx1g", "-Dmy-javaagent:a=b -Dfile=1", "-ea -Dfile=1");
+
+    try (Program drain = sandbox.runWith(site, "host", "drain", "a:1")) {
+      assertThat(drain.awaitExit()).isZero();
+      assertThat(drain.stdout().lines()).map(LauncherIT::words).containsAll(expected);
+    }
+    assertThat(JvmOptions.withoutAgents(site).values())
+        .map(LauncherIT::words)
+        .containsExactlyInAnyOrderElementsOf(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "system, -Dnode, true, true",
+    "host --seed a:1, -Dnode, true, true",
+    "system, '', false, false",
+    "host --help, -Dnode, false, false",
+    "run app, -Dnode, true, false",
+    "run -- program, -Dnode, false, false"
+  })
+  void givesAgentsToNodesAndDriversButNotToTheirHelpers(
+      String command, String ofNode, boolean hasAgent, boolean hasOwnOptions) throws Exception {
+    Sandbox sandbox = Sandbox.distribution(directory);
+    sandbox.java(OPTIONS);
+    Map<String, String> variables =
+        Map.of("_JAVA_OPTIONS", "-javaagent:a.jar", "MESH_NODE_JAVA_OPTIONS", ofNode);
+
+    try (Program program = sandbox.runWith(variables, command.split(" "))) {
+      assertThat(program.awaitExit()).isZero();
+      assertThat(program.stdout().text().contains("-javaagent")).isEqualTo(hasAgent);
+      assertThat(program.stdout().text().contains("-Dnode")).isEqualTo(hasOwnOptions);
+    }
+    assertThat(sandbox.home().resolve(".cache/rankmesh/archive.log"))
+        .content()
+        .contains("warm-up")
+        .doesNotContain("-javaagent", "-Dnode");
   }
 
   @Test

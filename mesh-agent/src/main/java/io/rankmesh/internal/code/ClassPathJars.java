@@ -3,6 +3,7 @@ package io.rankmesh.internal.code;
 import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.internal.error.FileErrors;
 import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -73,7 +74,7 @@ public final class ClassPathJars implements AutoCloseable {
     Path file = TemporaryFiles.newFile("rankmesh-", ".jar");
     temporary.add(file);
     try (OutputStream out = Files.newOutputStream(file)) {
-      write(directory, out);
+      FileErrors.naming(file, () -> write(directory, out));
     }
     return file;
   }

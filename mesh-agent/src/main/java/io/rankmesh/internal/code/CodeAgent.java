@@ -17,7 +17,6 @@ import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.topology.WorldId;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -193,7 +192,7 @@ public final class CodeAgent {
       ContentStore.force(files);
       return Optional.empty();
     } catch (IOException e) {
-      return Optional.of(node + " can't write it: " + reason(e));
+      return Optional.of(node + " can't write it: " + Throwables.message(e));
     }
   }
 
@@ -207,7 +206,7 @@ public final class CodeAgent {
           client.ifPresent(download::addClient);
         }
       } catch (IOException e) {
-        fail(load, jar, reason(e));
+        fail(load, jar, Throwables.message(e));
         break;
       }
     }
@@ -230,7 +229,7 @@ public final class CodeAgent {
         }
         file.ifPresent(files::add);
       } catch (IOException e) {
-        fail(load, jar, reason(e));
+        fail(load, jar, Throwables.message(e));
       }
     }
     if (files.size() == load.jars().size()) {
@@ -313,7 +312,7 @@ public final class CodeAgent {
           usersOf(download).forEach(this::completeIfLoaded);
         }
       } catch (IOException e) {
-        fail(download, reason(e));
+        fail(download, Throwables.message(e));
       }
     }
     request();
@@ -378,10 +377,6 @@ public final class CodeAgent {
             .sum();
     return "is loading its code on %s: %s of %s MB"
         .formatted(node, (all - missing) / MEGABYTE, all / MEGABYTE);
-  }
-
-  private static String reason(IOException e) {
-    return e instanceof FileSystemException ? e.toString() : Throwables.message(e);
   }
 
   private Behavior<Command> onPostStop() {

@@ -1,11 +1,11 @@
 package io.rankmesh.internal.code;
 
 import com.typesafe.config.Config;
+import io.rankmesh.internal.os.Platform;
 import io.rankmesh.internal.os.PrivateDirectory;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.settings.ToleratedSilence;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * Settings for the code of applications, from the section {@code mesh.code}.
  *
- * @param cache parent directory of the {@link ContentStore}
+ * @param cache parent directory of the {@link ContentStore}, which no other machine uses
  * @param cacheBytes maximum size of the jars on one node
  * @param transferTimeout how long a transfer may make no progress
  */
@@ -28,7 +28,8 @@ public record CodeSettings(Path cache, long cacheBytes, Duration transferTimeout
     Settings in = Settings.at(root, "mesh.code");
     String cache = in.text("cache-directory");
     return new CodeSettings(
-        cache.isEmpty() ? PrivateDirectory.ofUserCache().resolve("code") : Path.of(cache),
+        (cache.isEmpty() ? PrivateDirectory.ofUserCache().resolve("code") : Path.of(cache))
+            .resolve(Platform.MACHINE),
         in.bytes("cache-size", 1, Long.MAX_VALUE),
         transferTimeout(root));
   }
@@ -48,22 +49,8 @@ public record CodeSettings(Path cache, long cacheBytes, Duration transferTimeout
    * trusted certificate. Looks up the address, so call this method on a thread that may block.
    */
   public static Optional<String> exposure(Config root) {
-    return CodePolicy.isMutualTls(root) || isLoopback(listensOn(root))
+    return CodePolicy.isMutualTls(root) || Addresses.listensOnLoopback(root)
         ? Optional.empty()
-        : Optional.of("listens on " + listensOn(root) + " without mutual TLS");
-  }
-
-  private static String listensOn(Config root) {
-    Config artery = root.getConfig("akka.remote.artery");
-    String bound = artery.getString("bind.hostname");
-    return bound.isEmpty() ? artery.getString("canonical.hostname") : bound;
-  }
-
-  private static boolean isLoopback(String host) {
-    try {
-      return InetAddress.getByName(host).isLoopbackAddress();
-    } catch (UnknownHostException e) { // includes Akka's placeholder <getHostAddress>
-      return false;
-    }
+        : Optional.of("listens on " + Addresses.listensOn(root) + " without mutual TLS");
   }
 }

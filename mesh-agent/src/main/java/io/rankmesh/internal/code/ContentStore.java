@@ -3,6 +3,7 @@ package io.rankmesh.internal.code;
 import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.internal.error.FileErrors;
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -77,8 +78,8 @@ public final class ContentStore implements AutoCloseable {
   }
 
   /**
-   * Opens the first store below {@code parent} that no process uses. Deletes partial jars, and the
-   * {@link ProgramFiles} of a host that has crashed.
+   * Opens the first store below {@code parent} that no process uses. No other machine may use that
+   * directory. Deletes partial jars, and the {@link ProgramFiles} of a host that has crashed.
    *
    * @param maxBytes maximum size of all jars. They also leave at least as much of the disk free as
    *     they take.
@@ -117,7 +118,7 @@ public final class ContentStore implements AutoCloseable {
     for (int number = 0; lock.isEmpty(); number++) {
       directory = parent.resolve("" + number);
       PrivateDirectory.createOrCheck(directory);
-      lock = PrivateDirectory.lock(directory);
+      lock = PrivateDirectory.claim(directory);
     }
   }
 
@@ -140,7 +141,7 @@ public final class ContentStore implements AutoCloseable {
     Path file = file(jar);
     FileChannel content = pinned.get(jar.sha256());
     if (content != null && Files.notExists(file)) {
-      Files.copy(Channels.newInputStream(content.position(0)), file);
+      FileErrors.naming(file, () -> Files.copy(Channels.newInputStream(content.position(0)), file));
       pin(jar, file); // frees the space of the deleted file
     }
     if (jar.bytes() == 0 && Files.notExists(file)) {
@@ -304,7 +305,7 @@ public final class ContentStore implements AutoCloseable {
   static void force(List<Path> files) throws IOException {
     for (Path file : files) {
       try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-        channel.force(true);
+        FileErrors.naming(file, () -> channel.force(true));
       }
     }
   }
@@ -317,7 +318,7 @@ public final class ContentStore implements AutoCloseable {
     }
   }
 
-  /** Deletes partial jars, and makes the directory available to other processes. */
+  /** Deletes partial jars, and releases the directory. */
   @Override
   public void close() throws IOException {
     for (Part part : List.copyOf(parts.values())) {
@@ -347,7 +348,7 @@ public final class ContentStore implements AutoCloseable {
     }
 
     public void append(byte[] next) throws IOException {
-      file.write(next);
+      FileErrors.naming(path, () -> file.write(next));
       bytes += next.length;
     }
 

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.code;
 
 import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.internal.error.FileErrors;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.io.File;
@@ -102,7 +103,7 @@ public final class ProgramFiles {
   }
 
   private static void write(InputStream content, Path file) throws IOException {
-    Files.copy(content, file);
+    FileErrors.naming(file, () -> Files.copy(content, file));
     file.toFile().setExecutable(true);
   }
 

@@ -6,8 +6,8 @@ import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.MemoryShare;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
 import io.rankmesh.internal.os.OpenFiles;
+import io.rankmesh.internal.shell.JvmOptions;
 import io.rankmesh.internal.shell.UserEnvironment;
-import io.rankmesh.internal.subprocess.environment.JvmCommand;
 import java.lang.management.ManagementFactory;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +37,7 @@ record Allocation(double heapPercentage, int jvms, Optional<String> refusal) {
     long totalBytes =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
     Map<String, String> variables =
-        new HashMap<>(JvmCommand.withoutAgents(UserEnvironment.variables()));
+        new HashMap<>(JvmOptions.withoutAgents(UserEnvironment.variables()));
     variables.putAll(world.variables());
     Optional<Long> chosen =
         setup

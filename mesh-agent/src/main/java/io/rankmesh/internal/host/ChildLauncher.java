@@ -18,6 +18,7 @@ import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodePolicy;
 import io.rankmesh.internal.code.CodeSettings;
 import io.rankmesh.internal.code.ProgramFiles;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.host.HostAgentCommand.ChildExited;
 import io.rankmesh.internal.host.HostAgentCommand.ChildLaunched;
@@ -27,11 +28,14 @@ import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
 import io.rankmesh.internal.host.outputstore.OutputStore;
 import io.rankmesh.internal.os.Platform;
 import io.rankmesh.internal.os.Signals;
+import io.rankmesh.internal.os.TemporaryFiles;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.ServiceDeclaration;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.DebugTarget;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.shell.CommandException;
+import io.rankmesh.internal.shell.JvmOptions;
 import io.rankmesh.internal.shell.NativeText;
 import io.rankmesh.internal.shell.NestedJars;
 import io.rankmesh.internal.shell.UserEnvironment;
@@ -78,6 +82,7 @@ import java.util.stream.Stream;
  * the result as {@link ChildLaunched} or {@link ChildExited}.
  */
 final class ChildLauncher {
+  private static final String TMPDIR_OPTION = "-Djava.io.tmpdir=";
   private static final ProcExit ABANDONED =
       new ProcExit(
           new Outcome.Abandoned(), List.of("one of its actors does not release its thread"));
@@ -118,7 +123,7 @@ final class ChildLauncher {
     this.processes =
         new ProcLauncher(setup.settings().outputTimeout(), setup.settings().stderrTailLines());
     String address = AddressFromURIString.parse(setup.node()).host().get();
-    this.isOnLoopback = address.matches("localhost|127\\..*|\\[::1]");
+    this.isOnLoopback = Addresses.listensOnLoopback(context.getSystem().settings().config());
 
     this.programs = new ProgramLauncher(processes, address, blocking);
     this.starts = new StartLimiter(setup.settings().concurrentStarts());
@@ -260,7 +265,7 @@ final class ChildLauncher {
                         .thenApply(now -> jars));
     // Load the code again: the cache may have been deleted while the proc waited to start.
     CompletableFuture<List<Path>> code = admitted.thenCompose(earlier -> code(launch));
-    code.whenComplete((jars, stopped) -> admitted.cancel(false));
+    Futures.always(code, () -> admitted.cancel(false));
     CompletableFuture<ChildProcess> launched =
         code.thenApplyAsync(
             jars -> launchNow(launches, jars, localRanks, allocation, output), blocking);
@@ -273,13 +278,13 @@ final class ChildLauncher {
     CompletableFuture<ProcExit> exit = launched.thenCompose(process -> exitOf(proc, process));
     if (!launch.environment().files().isEmpty()) {
       exit =
-          exit.whenCompleteAsync(
-              (exited, failure) -> code.thenAccept(files -> ProgramFiles.delete(proc, files)),
-              blocking);
+          Futures.always(
+              exit, () -> code.thenAccept(files -> ProgramFiles.delete(proc, files)), blocking);
     }
     exit =
-        exit.whenComplete(
-            (exited, failure) -> {
+        Futures.always(
+            exit,
+            () -> {
               allocation.release(launches);
               setup.code().tell(new CodeAgent.Release(proc));
             });
@@ -304,13 +309,13 @@ final class ChildLauncher {
   private CompletionStage<ProcExit> exitOf(ProcIncarnation proc, ChildProcess process) {
     return process
         .exit()
-        .whenComplete(
-            (exit, failure) -> process.orphanWarning().ifPresent(text -> warn(proc, text)))
         .thenCompose(
-            exit ->
-                booting.contains(proc) && exit.at().isPresent()
-                    ? health.explain(true, exit)
-                    : CompletableFuture.completedFuture(exit));
+            exit -> {
+              process.orphanWarning().ifPresent(text -> warn(proc, text));
+              return booting.contains(proc) && exit.at().isPresent()
+                  ? health.explain(true, exit)
+                  : CompletableFuture.completedFuture(exit);
+            });
   }
 
   private void warn(ProcIncarnation proc, String warning) {
@@ -446,7 +451,7 @@ final class ChildLauncher {
     // The jars come last, so that the class data archive of the host still fits.
     List<Path> classPath = Stream.concat(ownCode.files().stream(), jars.stream()).toList();
     JvmCommand jvm = setup.settings().jvmCommand(classPath, setup.procMain());
-    variables.putAll(JvmCommand.withoutAgents(UserEnvironment.variables()));
+    variables.putAll(JvmOptions.withoutAgents(UserEnvironment.variables()));
     variables.putAll(UserEnvironment.forJvms());
     world
         .variables()
@@ -457,12 +462,19 @@ final class ChildLauncher {
     variables.put(ProcConfig.HAS_CODE, Boolean.toString(!jars.isEmpty()));
     variables.putAll(Signals.FREE_USR2);
 
-    return new ArrayList<>(
-        jvm.sizedFor(
-                allocation.heapPercentage(),
-                allocation.jvms(),
-                Runtime.getRuntime().availableProcessors())
-            .command(world.options(), variables));
+    List<String> command =
+        new ArrayList<>(
+            jvm.sizedFor(
+                    allocation.heapPercentage(),
+                    allocation.jvms(),
+                    Runtime.getRuntime().availableProcessors())
+                .command(world.options(), variables));
+    if (!JvmOptions.in(variables).contains(TMPDIR_OPTION)) { // a later option would override it
+      Map<String, String> all = new HashMap<>(UserEnvironment.variables());
+      all.putAll(variables);
+      TemporaryFiles.chosenBy(all).ifPresent(path -> command.add(1, TMPDIR_OPTION + path));
+    }
+    return command;
   }
 
   private ClusterNode host() {
@@ -513,11 +525,11 @@ final class ChildLauncher {
         launches.add(process.launched());
       }
     }
-    CompletableFuture.allOf(launches.toArray(CompletableFuture[]::new))
-        .whenComplete(
-            (launched, failure) -> {
-              processes.close();
-              config.close();
-            });
+    Futures.always(
+        CompletableFuture.allOf(launches.toArray(CompletableFuture[]::new)),
+        () -> {
+          processes.close();
+          config.close();
+        });
   }
 }

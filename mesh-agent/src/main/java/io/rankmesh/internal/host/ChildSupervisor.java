@@ -8,6 +8,8 @@ import io.rankmesh.admin.Inspection.ChildState;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
+import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.host.HostAgentCommand.ChildExited;
 import io.rankmesh.internal.host.HostAgentCommand.ChildLaunched;
 import io.rankmesh.internal.host.HostAgentCommand.JoinTimeout;
@@ -251,7 +253,9 @@ public final class ChildSupervisor {
   public void onLaunched(ChildLaunched launched) {
     ProcIncarnation proc = launched.proc();
     if (running.get(proc) instanceof ProcessChild process) {
-      context.pipeToSelf(process.exit(), (exit, failure) -> new ChildExited(proc, exit));
+      context.pipeToSelf(
+          process.exit(),
+          (exit, failure) -> new ChildExited(proc, failure == null ? exit : unknownExit(failure)));
     }
     for (ProcIncarnation each : table.sharing(proc)) {
       reportStart(each, launched.pid());
@@ -263,9 +267,10 @@ public final class ChildSupervisor {
     Launch launch = table.launch(proc);
     Duration timeout = setup.settings().procStartTimeout();
     if (launch.environment() instanceof Exec program) {
-      context.pipeToSelf(
+      ActorRef<HostAgentCommand> self = context.getSelf();
+      Futures.always(
           launcher.programs().whenReady(launched.process().orElseThrow(), program),
-          (ready, failure) -> new ProgramReady(proc));
+          () -> self.tell(new ProgramReady(proc)));
     } else if (!launch.isDebugged()) { // a debugger may suspend a proc for any time
       launched.process().ifPresent(process -> monitor.started(proc, process));
       for (ProcIncarnation each : table.sharing(proc)) {
@@ -274,6 +279,15 @@ public final class ChildSupervisor {
         }
       }
     }
+  }
+
+  /**
+   * Returns the exit of a process that is gone, but after which the host has failed to clean up.
+   */
+  private static ProcExit unknownExit(Throwable failure) {
+    return new ProcExit(
+        new Outcome.Exited(1),
+        List.of("its host can't tell how it has exited: " + Throwables.unwrap(failure)));
   }
 
   private boolean isRunning(ProcIncarnation proc) {

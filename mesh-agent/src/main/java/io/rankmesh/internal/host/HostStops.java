@@ -7,6 +7,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.AskPattern;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.host.HostAgentCommand.OutputRead;
 import io.rankmesh.internal.host.HostAgentCommand.StopReplySent;
 import io.rankmesh.internal.host.core.ChildTable;
@@ -141,16 +142,17 @@ public final class HostStops {
     controlPlane.tell(
         new ControlPlaneBatcher.AfterReports(
             () ->
-                transport
-                    .send(caller, result)
-                    .whenComplete((sent, failure) -> self.tell(new StopReplySent(done.stop())))));
+                Futures.always(
+                    transport.send(caller, result),
+                    () -> self.tell(new StopReplySent(done.stop())))));
   }
 
   /** Ends the host if its stop was requested and no other stop is in progress. */
   public void onReplySent(StopReplySent sent) {
     callers.remove(sent.stop());
     if (lifecycle.requestedStop().isPresent() && callers.isEmpty()) {
-      context.pipeToSelf(output.whenRead(), (read, failure) -> new OutputRead());
+      ActorRef<HostAgentCommand> self = context.getSelf();
+      Futures.always(output.whenRead(), () -> self.tell(new OutputRead()));
     }
   }
 

@@ -1,30 +1,17 @@
 package io.rankmesh.internal.host;
 
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.subprocess.ChildProcess;
 import io.rankmesh.protocol.host.HostMessage.InputWritten;
 import io.rankmesh.protocol.host.HostMessage.WriteInput;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 
 /**
  * The standard input of one program. Keeps one message at a time, so that a program that does not
  * read uses no memory. Thread-safe.
  */
 final class ProgramInput {
-  /**
-   * The threads that write to the stdin of programs. A program that does not read blocks one of
-   * them.
-   */
-  private static final Executor WRITERS =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task, "program-input");
-            thread.setDaemon(true);
-            return thread;
-          });
-
   private final CompletableFuture<ChildProcess> process;
   private Optional<WriteInput> latest = Optional.empty();
   private boolean isWriting;
@@ -46,7 +33,7 @@ final class ProgramInput {
       latest = Optional.of(message);
       isWriting = true;
       process
-          .thenApplyAsync(running -> running.write(message.bytes()), WRITERS)
+          .thenApplyAsync(running -> running.write(message.bytes()), Background.OWN_THREAD)
           .whenComplete((taken, failure) -> onWritten(failure == null && taken));
     }
   }

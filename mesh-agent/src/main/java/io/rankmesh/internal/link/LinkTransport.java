@@ -10,6 +10,7 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import io.rankmesh.actor.FailureCause;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.protocol.ControlTransport;
 import io.rankmesh.internal.wire.PayloadCodec;
@@ -150,13 +151,12 @@ public final class LinkTransport implements ControlTransport, Extension {
     Transfer transfer = new Transfer();
     String key = recipient.toSerializationFormat();
     Transfer previous = latest.put(key, transfer);
-    transfer.outcome().whenComplete((done, why) -> latest.remove(key, transfer));
+    Futures.always(transfer.outcome(), () -> latest.remove(key, transfer));
     Runnable post = () -> post(recipient, tell, message, isReliable, transfer);
     if (previous == null) {
       serializers.execute(post);
     } else {
-      (isReliable ? previous.posted() : previous.outcome())
-          .whenCompleteAsync((done, why) -> post.run(), serializers);
+      Futures.always(isReliable ? previous.posted() : previous.outcome(), post, serializers);
     }
     return transfer.outcome();
   }

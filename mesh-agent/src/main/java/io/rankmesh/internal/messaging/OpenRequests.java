@@ -5,6 +5,7 @@ import akka.actor.typed.ActorRef;
 import akka.pattern.StatusReply;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.admin.WorldStacks.AskProgress;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.time.AwakeClock;
@@ -68,8 +69,8 @@ public final class OpenRequests {
   }
 
   private CompletionStage<Done> whenFailuresAreSent() {
-    return CompletableFuture.allOf(failing.toArray(CompletableFuture<?>[]::new))
-        .handle((all, error) -> Done.getInstance());
+    return Futures.attempt(CompletableFuture.allOf(failing.toArray(CompletableFuture<?>[]::new)))
+        .thenApply(any -> Done.getInstance());
   }
 
   /** The open requests of one port. */
@@ -106,7 +107,7 @@ public final class OpenRequests {
         CompletableFuture<?> failed =
             AwakeClock.after(LAST_REPLY).thenRun(() -> open.forEach(it -> it.fail(cause)));
         failing.add(failed);
-        failed.whenComplete((done, error) -> failing.remove(failed));
+        Futures.always(failed, () -> failing.remove(failed));
       }
     }
   }

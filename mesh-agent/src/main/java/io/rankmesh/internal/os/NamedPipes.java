@@ -32,9 +32,10 @@ public final class NamedPipes implements Closeable {
     stdout = directory.resolve("stdout").toFile();
     stderr = directory.resolve("stderr").toFile();
     try {
-      Process mkfifo = new ProcessBuilder("mkfifo", stdout.getPath(), stderr.getPath()).start();
+      Process mkfifo =
+          Processes.start(new ProcessBuilder("mkfifo", stdout.getPath(), stderr.getPath()));
       String error = new String(mkfifo.getErrorStream().readAllBytes(), Charset.defaultCharset());
-      if (Exits.await(mkfifo) != 0) {
+      if (Processes.await(mkfifo) != 0) {
         throw new IOException(error.strip());
       }
     } catch (IOException e) {

@@ -1,9 +1,12 @@
 package io.rankmesh.internal.os;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 
+import io.rankmesh.internal.error.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystems;
@@ -97,6 +100,9 @@ public final class PrivateDirectory {
   public static void createCache(Path directory) throws IOException {
     if (directory.startsWith(ofUserCache())) {
       createUnlessTaken(requireNonNull(ofUserCache().getParent()));
+    }
+    if (directory.endsWith(Platform.MACHINE)) { // the owner of the parent could replace it
+      create(requireNonNull(directory.getParent()));
     }
     create(directory);
   }
@@ -213,8 +219,46 @@ public final class PrivateDirectory {
    * for any reason.
    *
    * @return empty if the directory is already locked, in this JVM or by another process
+   * @throws IOException also if the file system has no locks
    */
   public static Optional<Lock> lock(Path directory) throws IOException {
+    return lock(directory, channel -> channel.tryLock() != null);
+  }
+
+  /**
+   * Locks a directory that only this machine uses, even if its file system has no working locks.
+   * The lock file names the process that holds it, which must have exited before another one can.
+   */
+  public static Optional<Lock> claim(Path directory) throws IOException {
+    return lock(directory, channel -> isFree(channel) && signIfAbandoned(channel));
+  }
+
+  private static boolean isFree(FileChannel channel) {
+    try {
+      return channel.tryLock() != null;
+    } catch (IOException noLocks) {
+      return true;
+    }
+  }
+
+  private static boolean signIfAbandoned(FileChannel channel) throws IOException {
+    String holder = new String(Channels.newInputStream(channel).readNBytes(100), US_ASCII);
+    if (Processes.isOtherRunning(holder)) {
+      return false;
+    }
+    try {
+      channel.truncate(0).write(US_ASCII.encode(Processes.identityOf(ProcessHandle.current())));
+    } catch (IOException diskIsFull) {
+      // The lock of the file system alone must do.
+    }
+    return true;
+  }
+
+  private interface Locking {
+    boolean tryLock(FileChannel channel) throws IOException;
+  }
+
+  private static Optional<Lock> lock(Path directory, Locking locking) throws IOException {
     Path file = directory.resolve("lock").toAbsolutePath().normalize();
     if (!LOCKED.add(file)) {
       return Optional.empty();
@@ -229,8 +273,10 @@ public final class PrivateDirectory {
     Lock lock = new Lock(file, channel);
     boolean isLocked = false;
     try {
-      isLocked = channel.tryLock() != null;
+      isLocked = locking.tryLock(channel);
       return isLocked ? Optional.of(lock) : Optional.empty();
+    } catch (IOException e) {
+      throw new IOException("%s can't be locked (%s)".formatted(file, FileErrors.reason(e)), e);
     } finally {
       if (!isLocked) {
         lock.close();

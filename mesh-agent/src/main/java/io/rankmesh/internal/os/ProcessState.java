@@ -28,6 +28,8 @@ public record ProcessState(long pid, String command, char state, long ticks) {
   private static final int GROUP = 2;
   private static final int USER_TIME = 11;
   private static final int SYSTEM_TIME = 12;
+  private static final int THREADS = 17;
+  static final int START = 19;
 
   /** System calls whose first argument is a file, by number: those of x86-64, then of AArch64. */
   private static final Map<String, String> ON_FILES =
@@ -117,12 +119,17 @@ public record ProcessState(long pid, String command, char state, long ticks) {
     return field(pid, GROUP).equals(Long.toString(group));
   }
 
-  /** Returns whether a process has exited, but has not been reaped; false without {@code /proc}. */
-  public static boolean isZombie(long pid) {
-    return field(pid, STATE).equals("Z");
+  /**
+   * Returns whether a process has exited, but has not been reaped; false without {@code /proc}. The
+   * state alone is only that of its first thread.
+   */
+  static boolean isZombie(long pid) {
+    return fields(pid)
+        .filter(all -> all[STATE].equals("Z") && Integer.parseInt(all[THREADS]) <= 1)
+        .isPresent();
   }
 
-  private static String field(long pid, int position) {
+  static String field(long pid, int position) {
     return fields(pid).map(fields -> fields[position]).orElse("");
   }
 

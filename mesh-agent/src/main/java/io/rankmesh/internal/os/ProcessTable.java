@@ -32,7 +32,6 @@ public final class ProcessTable {
   private static final int SESSION = 3;
   private static final int OWN_TIMES = 11;
   private static final int REAPED_TIMES = 13;
-  private static final int START = 19;
   private static final int RESIDENT_PAGES = 21;
 
   private final long pageBytes = pageBytes();
@@ -106,7 +105,7 @@ public final class ProcessTable {
                     pid,
                     Long.parseLong(fields[PARENT]),
                     Long.parseLong(fields[SESSION]),
-                    nanos(fields[START]),
+                    nanos(fields[ProcessState.START]),
                     nanos(fields[OWN_TIMES]) + nanos(fields[OWN_TIMES + 1]),
                     nanos(fields[REAPED_TIMES]) + nanos(fields[REAPED_TIMES + 1]),
                     Long.parseLong(fields[RESIDENT_PAGES]) * pageBytes));

@@ -38,7 +38,8 @@ public final class Signals {
     command.add(String.join(" ", names));
     targets.forEach(target -> command.add(target.toString()));
     try {
-      new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start().waitFor();
+      Processes.start(new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD))
+          .waitFor();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.shell;
 
+import io.rankmesh.internal.error.FileErrors;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.internal.time.WallClock;
 import java.io.IOException;
@@ -8,6 +10,7 @@ import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -51,7 +54,8 @@ public final class NestedJars {
   }
 
   /**
-   * @param cache the directory below which files are kept; created when it is first needed
+   * @param cache the directory below which files are kept, of this machine alone; created when it
+   *     is first needed
    */
   public NestedJars(Path cache) {
     this.cache = cache;
@@ -77,7 +81,7 @@ public final class NestedJars {
       throw new IOException(
           ("can't unpack %s of %s: %s; if the cache is the cause, set XDG_CACHE_HOME or"
                   + " mesh.code.cache-directory to a directory of your own")
-              .formatted(name, file, e),
+              .formatted(name, file, Throwables.message(e)),
           e);
     }
   }
@@ -132,7 +136,7 @@ public final class NestedJars {
       } else {
         Path part = Files.createTempFile(Files.createDirectories(target.getParent()), "", ".part");
         try (OutputStream out = Files.newOutputStream(part)) {
-          content.writeTo(out);
+          FileErrors.naming(part, () -> content.writeTo(out));
         }
         Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
       }
@@ -153,12 +157,22 @@ public final class NestedJars {
               StandardOpenOption.READ,
               StandardOpenOption.WRITE);
       IN_USE.put(directory, lock);
-      try (FileLock exclusive = lock.tryLock()) {
-        if (exclusive != null) {
-          deleteOld();
-        }
+      try {
+        deleteOldIfUnused(lock);
+        lock.lock(0, Long.MAX_VALUE, true);
+      } catch (IOException noLocks) {
+        // No other process gets a lock either, so none deletes a file.
       }
-      lock.lock(0, Long.MAX_VALUE, true);
+    }
+  }
+
+  private void deleteOldIfUnused(FileChannel lock) throws IOException {
+    try (FileLock exclusive = lock.tryLock()) {
+      if (exclusive != null) {
+        deleteOld();
+      }
+    } catch (FileSystemException undeletable) {
+      // The next process tries again.
     }
   }
 

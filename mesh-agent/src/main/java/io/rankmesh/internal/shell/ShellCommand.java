@@ -1,6 +1,6 @@
 package io.rankmesh.internal.shell;
 
-import io.rankmesh.internal.os.Exits;
+import io.rankmesh.internal.os.Processes;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -214,7 +214,7 @@ public final class ShellCommand {
           new ProcessBuilder(Stream.concat(tool.stream(), Stream.of("/bin/true")).toList())
               .redirectOutput(Redirect.DISCARD)
               .redirectError(Redirect.DISCARD);
-      return new File(tool.get(0)).canExecute() && Exits.await(trial.start()) == 0;
+      return new File(tool.get(0)).canExecute() && Processes.await(Processes.start(trial)) == 0;
     }
   }
 }

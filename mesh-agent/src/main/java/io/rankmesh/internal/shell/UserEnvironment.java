@@ -14,10 +14,6 @@ import java.util.Optional;
  * therefore saves the original environment, in Base64 and split over several variables.
  */
 public final class UserEnvironment {
-  /** The variables from which a JVM reads options. */
-  public static final List<String> JVM_OPTIONS =
-      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
-
   private static final String SAVED = "MESH_USER_ENVIRONMENT_";
   private static final String OPEN_FILES = "MESH_USER_OPEN_FILES";
 

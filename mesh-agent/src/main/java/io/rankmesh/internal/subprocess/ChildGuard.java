@@ -2,7 +2,7 @@ package io.rankmesh.internal.subprocess;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.internal.os.Exits;
+import io.rankmesh.internal.os.Processes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -134,7 +134,8 @@ final class ChildGuard implements AutoCloseable {
     long began = System.nanoTime();
     children.values().forEach(child -> child.ifPresent(forked -> next.add(forked.pid())));
     replaceBy(Optional.of(next));
-    Exits.of(next.process()).thenRun(() -> onExit(Duration.ofNanos(System.nanoTime() - began)));
+    Processes.exitOf(next.process())
+        .thenRun(() -> onExit(Duration.ofNanos(System.nanoTime() - began)));
   }
 
   /**
@@ -145,7 +146,7 @@ final class ChildGuard implements AutoCloseable {
     expired = hasExpired();
     guard.ifPresent(
         old ->
-            Exits.of(old.process())
+            Processes.exitOf(old.process())
                 .thenAccept(
                     code -> {
                       if (code != 0) {

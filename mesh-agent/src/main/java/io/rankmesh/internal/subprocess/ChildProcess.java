@@ -4,8 +4,8 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.StackTrace;
-import io.rankmesh.internal.os.Exits;
 import io.rankmesh.internal.os.OomKills;
+import io.rankmesh.internal.os.Processes;
 import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.subprocess.pipes.ProcessOutput;
 import io.rankmesh.internal.subprocess.pipes.ProcessPipes;
@@ -16,6 +16,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A process that {@link ProcLauncher} started.
@@ -25,6 +28,7 @@ import java.util.concurrent.CompletionStage;
  * ParentWatch}).
  */
 public final class ChildProcess {
+  private static final Logger LOG = LoggerFactory.getLogger(ChildProcess.class);
   private static final Outcome SIGKILL = new Outcome.Signaled(9);
 
   /**
@@ -58,16 +62,23 @@ public final class ChildProcess {
     this.pipes = pipes;
     this.orphans = orphans;
     this.exit =
-        Exits.of(process)
+        Processes.exitOf(process)
             .thenCompose(
                 exited -> {
                   exitedAt = isStoppedByHost ? Optional.empty() : Optional.of(WallClock.now());
                   return tree.whenStopped();
                 })
             .thenCompose(exited -> orphans.end(process.exitValue() == 0))
+            .exceptionally(this::onNotCleanedUp)
             .thenCompose(alone -> pipes.finish())
+            .exceptionally(this::onNotCleanedUp)
             .thenApply(read -> exitNow())
             .minimalCompletionStage();
+  }
+
+  private @Nullable Void onNotCleanedUp(Throwable failure) {
+    LOG.warn("{} has exited, but may have left processes or output behind", this, failure);
+    return null;
   }
 
   private ProcExit exitNow() {
@@ -79,7 +90,7 @@ public final class ChildProcess {
   }
 
   public boolean isAlive() {
-    return handle.isAlive();
+    return Processes.isRunning(handle);
   }
 
   public long pid() {
@@ -162,14 +173,14 @@ public final class ChildProcess {
    * Blocks for a few milliseconds.
    */
   public void terminate() {
-    isStoppedByHost = isStoppedByHost || handle.isAlive();
+    isStoppedByHost = isStoppedByHost || isAlive();
     orphans.stop();
     tree.terminate();
   }
 
   /** Sends SIGKILL to the process and its descendants. Blocks for a few milliseconds. */
   public void kill() {
-    isStoppedByHost = isStoppedByHost || handle.isAlive();
+    isStoppedByHost = isStoppedByHost || isAlive();
     orphans.stop();
     tree.kill();
   }
@@ -183,7 +194,7 @@ public final class ChildProcess {
   public void signal(Signal signal) throws IOException {
     if (signal == Signal.STOP || signal == Signal.CONT || signal == Signal.KILL) {
       tree.signal(signal.name());
-    } else if (handle.isAlive()) {
+    } else if (isAlive()) {
       Signals.send(List.of(pid()), signal.name());
     }
   }

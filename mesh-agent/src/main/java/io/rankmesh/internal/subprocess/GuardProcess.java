@@ -1,8 +1,10 @@
 package io.rankmesh.internal.subprocess;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.rankmesh.internal.concurrent.RetryingPool;
+import io.rankmesh.internal.concurrent.Threads;
+import io.rankmesh.internal.os.Processes;
 import io.rankmesh.internal.shell.ShellCommand;
 import io.rankmesh.internal.time.WallClock;
 import java.io.IOException;
@@ -38,6 +40,9 @@ final class GuardProcess {
    */
   private static final int MAX_QUEUED_LINES = 100_000;
 
+  /** Longer than the time between renewals, which therefore never wait for a new thread. */
+  private static final Duration WRITER_IDLE = Duration.ofMinutes(1);
+
   private final String mark = UUID.randomUUID().toString();
   private final Supplier<Duration> lease;
   private final Process process;
@@ -57,16 +62,14 @@ final class GuardProcess {
     builder.environment().put(OrphanReaper.MARK, mark);
     builder.environment().put("MESH_GUARD", marks); // other users can read arguments
     builder.redirectError(ProcessBuilder.Redirect.DISCARD);
-    this.process = builder.start();
+    this.process = OrphanReaper.start(mark, () -> Processes.start(builder));
     this.writer =
-        new ThreadPoolExecutor(
-            0,
+        RetryingPool.of(
             1,
-            5,
-            SECONDS,
+            WRITER_IDLE,
             new LinkedBlockingQueue<>(MAX_QUEUED_LINES),
-            GuardProcess::thread,
-            (line, full) -> process().toHandle().destroyForcibly());
+            task -> Threads.daemon("guard-input", task));
+    writer.setRejectedExecutionHandler((line, full) -> process().toHandle().destroyForcibly());
   }
 
   Process process() {
@@ -150,12 +153,6 @@ final class GuardProcess {
             // The guard has exited. Its replacement is notified of all children.
           }
         });
-  }
-
-  private static Thread thread(Runnable writing) {
-    Thread thread = new Thread(writing, "guard-input");
-    thread.setDaemon(true);
-    return thread;
   }
 
   /** Returns the script without comments and indentation, because {@code ps} shows it. */

@@ -1,15 +1,15 @@
 package io.rankmesh.internal.subprocess;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
-
+import io.rankmesh.internal.concurrent.RetryingPool;
 import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.internal.subprocess.environment.ProcEnvironment;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.Executor;
 
 /**
  * Kills processes that a child has started and left running. They cannot be found through their
@@ -30,12 +30,7 @@ final class OrphanReaper {
   private static final int MAX_SCANS = 20;
 
   private final Map<String, CompletableFuture<Void>> exited = new HashMap<>();
-  private final ThreadPoolExecutor executor =
-      new ThreadPoolExecutor(1, 1, 1, SECONDS, new LinkedBlockingQueue<>(), OrphanReaper::thread);
-
-  OrphanReaper() {
-    executor.allowCoreThreadTimeOut(true);
-  }
+  private final Executor executor = RetryingPool.of("orphan-reaper", 1);
 
   /**
    * Kills all processes that the exited child with this mark has left running. The returned future
@@ -61,11 +56,29 @@ final class OrphanReaper {
   private void sweep() {
     Map<String, CompletableFuture<Void>> marks = take();
     try {
-      for (int scans = 0; scans < MAX_SCANS && killMarked(marks); scans++) {
-        Thread.onSpinWait();
-      }
+      killAll(marks.keySet());
     } finally {
       marks.values().forEach(done -> done.complete(null));
+    }
+  }
+
+  /** Kills the processes with these marks. Blocks, and needs no other thread. */
+  private static void killAll(Set<String> marks) {
+    for (int scans = 0; scans < MAX_SCANS && killMarked(marks); scans++) {
+      Thread.onSpinWait();
+    }
+  }
+
+  /**
+   * Starts a process that has a mark. A start can fail after the fork, when the JDK gets no thread.
+   * This method then kills the process, which only its mark identifies.
+   */
+  static Process start(String mark, ParentThreads.Launch<Process> start) throws IOException {
+    try {
+      return start.run();
+    } catch (IOException e) {
+      killAll(Set.of(mark));
+      throw e;
     }
   }
 
@@ -76,9 +89,9 @@ final class OrphanReaper {
   }
 
   /** Kills the marked processes. Returns false if none was found. */
-  private static boolean killMarked(Map<String, ?> marks) {
+  private static boolean killMarked(Set<String> marks) {
     return ProcessHandle.allProcesses()
-            .filter(process -> marks.containsKey(markOf(process.pid())))
+            .filter(process -> marks.contains(markOf(process.pid())))
             .filter(ProcessHandle::destroyForcibly)
             .count()
         > 0;
@@ -90,11 +103,5 @@ final class OrphanReaper {
    */
   private static String markOf(long pid) {
     return ProcessState.isOwn(pid) ? ProcessState.variable(pid, MARK).orElse("") : "";
-  }
-
-  private static Thread thread(Runnable sweeping) {
-    Thread thread = new Thread(sweeping, "orphan-reaper");
-    thread.setDaemon(true);
-    return thread;
   }
 }

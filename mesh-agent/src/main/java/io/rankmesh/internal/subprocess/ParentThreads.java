@@ -2,7 +2,7 @@ package io.rankmesh.internal.subprocess;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import io.rankmesh.internal.concurrent.ElasticPool;
+import io.rankmesh.internal.concurrent.Threads;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.shell.CommandException;
 import io.rankmesh.internal.shell.ShellCommand;
@@ -38,7 +38,7 @@ final class ParentThreads implements AutoCloseable {
           Long.MAX_VALUE,
           NANOSECONDS,
           new SynchronousQueue<>(),
-          task -> ElasticPool.daemon("proc-parent", task));
+          task -> Threads.daemon("proc-parent", task));
 
   /** Prepares a process and calls {@link #fork}. */
   interface Launch<T> {

@@ -1,11 +1,11 @@
 package io.rankmesh.internal.subprocess;
 
-import io.rankmesh.internal.os.Exits;
 import io.rankmesh.internal.os.NamedPipes;
 import io.rankmesh.internal.os.OomKills;
+import io.rankmesh.internal.os.Processes;
+import io.rankmesh.internal.shell.JvmOptions;
 import io.rankmesh.internal.shell.ShellCommand;
 import io.rankmesh.internal.shell.UserEnvironment;
-import io.rankmesh.internal.subprocess.environment.JvmCommand;
 import io.rankmesh.internal.subprocess.pipes.ProcessOutput;
 import io.rankmesh.internal.subprocess.pipes.ProcessPipes;
 import io.rankmesh.topology.ProcId;
@@ -84,7 +84,7 @@ public final class ProcLauncher implements AutoCloseable {
       if (period.isPresent()) {
         period.get().require();
       }
-      process = ParentThreads.fork(builder);
+      process = OrphanReaper.start(mark, () -> ParentThreads.fork(builder));
       Orphans orphans = new Orphans(process.pid(), reaper, mark, pipes);
       if (period
           .filter(LeasePeriod::hasExpired)
@@ -117,10 +117,10 @@ public final class ProcLauncher implements AutoCloseable {
               ProcessBuilder builder =
                   ShellCommand.builder(
                       command,
-                      JvmCommand.withoutAgents(UserEnvironment.variables()),
+                      JvmOptions.withoutAgents(UserEnvironment.variables()),
                       Optional.empty());
               new NamedPipes(builder).close();
-              return Exits.await(
+              return Processes.await(
                   ParentThreads.fork(
                       builder.redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD)));
             },

@@ -2,6 +2,7 @@ package io.rankmesh.internal.subprocess;
 
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.os.ProcessState;
+import io.rankmesh.internal.os.Processes;
 import io.rankmesh.internal.os.Signals;
 import java.io.IOException;
 import java.time.Duration;
@@ -78,7 +79,7 @@ final class ProcessTree {
     isKilled = true;
     List<ProcessHandle> known =
         Stream.concat(Stream.of(root), awaited.stream())
-            .filter(ProcessHandle::isAlive)
+            .filter(Processes::isRunning)
             .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()))
             .toList();
     known.forEach(ProcessHandle::destroyForcibly);
@@ -105,15 +106,15 @@ final class ProcessTree {
   }
 
   private boolean isAnyRunning() {
-    awaited.removeIf(process -> !isRunning(process));
+    awaited.removeIf(process -> !Processes.isRunning(process));
     if (awaited.isEmpty()) {
-      group().filter(ProcessTree::isRunning).forEach(awaited::add);
+      group().filter(Processes::isRunning).forEach(awaited::add);
     }
     return !awaited.isEmpty();
   }
 
   private List<ProcessHandle> descendants() {
-    return root.isAlive() ? root.descendants().toList() : List.of();
+    return Processes.isRunning(root) ? root.descendants().toList() : List.of();
   }
 
   private Stream<ProcessHandle> group() {
@@ -130,10 +131,5 @@ final class ProcessTree {
 
   private boolean isInGroup(ProcessHandle process) {
     return ProcessState.isInGroup(process.pid(), root.pid());
-  }
-
-  /** Returns false for a zombie, which lingers if a container's init process does not reap it. */
-  private static boolean isRunning(ProcessHandle process) {
-    return process.isAlive() && !ProcessState.isZombie(process.pid());
   }
 }

@@ -12,6 +12,7 @@ import io.rankmesh.internal.subprocess.pipes.ProcessOutput;
 import io.rankmesh.topology.ProcId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.HashMap;
@@ -106,7 +107,7 @@ public final class ProgramLauncher {
   }
 
   private static boolean accepts(String host, int port) {
-    try (Socket socket = new Socket()) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       socket.connect(new InetSocketAddress(host, port));
       return socket.isConnected();
     } catch (IOException refused) {

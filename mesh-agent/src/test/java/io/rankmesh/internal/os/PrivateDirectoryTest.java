@@ -17,6 +17,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PrivateDirectoryTest {
   @Test
+  @DisplayName("SY-13: without a working lock, a directory is claimed only after its holder's exit")
+  void respectsARunningHolder(@TempDir Path directory) throws IOException {
+    Process holder = new ProcessBuilder("sleep", "600").start();
+    try {
+      Files.writeString(directory.resolve("lock"), Processes.identityOf(holder.toHandle()));
+
+      assertThat(PrivateDirectory.claim(directory)).isEmpty();
+    } finally {
+      Processes.await(holder.destroyForcibly());
+    }
+    PrivateDirectory.claim(directory).orElseThrow().close();
+    assertThat(directory.resolve("lock")).hasContent(Processes.identityOf(ProcessHandle.current()));
+  }
+
+  @Test
   @DisplayName("SY-10: an existing directory for state or code is closed to other users")
   void closesAnExistingDirectory(@TempDir Path directory) throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));

@@ -1,6 +1,7 @@
 package io.rankmesh.cli.application;
 
 import io.rankmesh.admin.MeshCommands;
+import io.rankmesh.internal.error.FileErrors;
 import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -84,14 +85,15 @@ public record Application(List<Path> classPath, String mainClass) {
   public boolean handOver() throws IOException {
     boolean isBuilding = System.getProperty(BUILD) != null && System.getProperty(MAIN) == null;
     if (isBuilding) {
-      Files.write(
-          buildDirectory().resolve("options"),
+      Path file = buildDirectory().resolve("options");
+      List<String> options =
           Stream.of("-D" + MAIN + "=" + mainClass, "-cp", ClassPath.with(classPath))
               .map(
                   option -> option.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n"))
               .map(option -> '"' + option + '"')
-              .toList(),
-          Charset.forName(System.getProperty("sun.jnu.encoding")));
+              .toList();
+      Charset encoding = Charset.forName(System.getProperty("sun.jnu.encoding"));
+      FileErrors.naming(file, () -> Files.write(file, options, encoding));
     }
     return isBuilding;
   }

@@ -1,5 +1,6 @@
 package io.rankmesh.cli.application;
 
+import io.rankmesh.internal.os.Platform;
 import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.internal.shell.NestedJars;
 import java.io.IOException;
@@ -22,7 +23,8 @@ final class ApplicationJar implements AutoCloseable {
   private static final String BOOT_LIBRARIES = "BOOT-INF/lib/";
   private static final Attributes.Name BOOT_MAIN_CLASS = new Attributes.Name("Start-Class");
 
-  private static final NestedJars NESTED = new NestedJars(PrivateDirectory.ofUserCache());
+  private static final NestedJars NESTED =
+      new NestedJars(PrivateDirectory.ofUserCache().resolve(Platform.MACHINE));
 
   private final Path file;
   private final JarFile jar;

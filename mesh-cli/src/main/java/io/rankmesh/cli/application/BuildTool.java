@@ -1,6 +1,6 @@
 package io.rankmesh.cli.application;
 
-import io.rankmesh.internal.os.Exits;
+import io.rankmesh.internal.os.Processes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,7 +63,7 @@ abstract sealed class BuildTool permits Maven, Gradle {
           .filter(line -> !line.isBlank())
           .forEach(System.err::println);
     }
-    if (Exits.await(build) != 0) {
+    if (Processes.await(build) != 0) {
       throw new IllegalArgumentException(project + ": " + name + " can't compile the project");
     }
   }

@@ -1,5 +1,6 @@
 package io.rankmesh.cli.application;
 
+import io.rankmesh.internal.error.FileErrors;
 import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.File;
 import java.io.IOException;
@@ -41,7 +42,7 @@ final class Gradle extends BuildTool {
     Path script = directory.resolve(INIT_SCRIPT);
     Path result = directory.resolve("result.properties");
     try (InputStream text = Gradle.class.getResourceAsStream(INIT_SCRIPT)) {
-      Files.copy(text, script);
+      FileErrors.naming(script, () -> Files.copy(text, script));
       run(
           project,
           Map.of("MESH_RUN_RESULT", result.toString()),

@@ -1,6 +1,7 @@
 package io.rankmesh.cli.client;
 
 import io.rankmesh.EventSubscription;
+import io.rankmesh.internal.concurrent.Futures;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
@@ -20,7 +21,7 @@ public final class Await {
   /** Closes a subscription, and waits until its consumer has handled the events that arrived. */
   public static void closed(EventSubscription events) {
     events.close();
-    value(events.whenTerminated().handle((done, lost) -> done));
+    value(Futures.attempt(events.whenTerminated()));
   }
 
   /** Removes a shutdown hook, unless the JVM is already shutting down. */

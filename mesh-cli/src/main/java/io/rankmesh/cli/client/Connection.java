@@ -13,6 +13,7 @@ import io.rankmesh.cli.options.NodeOptions;
 import io.rankmesh.internal.concurrent.Background;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
@@ -135,7 +136,7 @@ public final class Connection implements AutoCloseable {
 
   private static boolean isListening(URI seed) {
 
-    try (Socket socket = new Socket()) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       socket.connect(new InetSocketAddress(seed.getHost(), seed.getPort()), CONNECT_TIMEOUT_MS);
       return true;
     } catch (IOException refused) {

@@ -1,9 +1,11 @@
 package io.rankmesh.cli.client;
 
 import akka.Done;
-import io.rankmesh.internal.os.Exits;
+import io.rankmesh.internal.os.Processes;
+import io.rankmesh.internal.shell.ShellCommand;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,14 +24,16 @@ public final class OutputWatch implements AutoCloseable {
 
   public OutputWatch() {
     String untilThisJvmExits = "--pid=" + ProcessHandle.current().pid();
+    List<String> command = List.of("tail", "-f", untilThisJvmExits, "/dev/null");
     try {
+      // Tail alone would take this JVM for alive while it is a zombie, and keep the pipe open.
       Process process =
-          new ProcessBuilder("tail", "-f", untilThisJvmExits, "/dev/null")
+          new ProcessBuilder(ShellCommand.tiedToThisThread(command))
               .redirectOutput(Redirect.INHERIT)
               .redirectError(Redirect.DISCARD)
               .start();
       tail = Optional.of(process);
-      Exits.of(process).thenAccept(this::onExit);
+      Processes.exitOf(process).thenAccept(this::onExit);
     } catch (IOException e) {
       // There is no tail on this machine.
     }

@@ -1,5 +1,6 @@
 package io.rankmesh.cli.node;
 
+import io.rankmesh.internal.os.Platform;
 import io.rankmesh.internal.settings.Addresses;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,8 +9,8 @@ import java.util.Map;
 
 /**
  * The directory of a control plane node below the user's state directory, {@code
- * ~/.local/state/rankmesh/127.0.0.1_25520}. A node that restarts at the same address finds its
- * state there.
+ * ~/.local/state/rankmesh/10.0.0.1_25520}. A node that restarts at the same address finds its state
+ * there. The name of a loopback address includes the machine, which may share its home directory.
  */
 final class StateDirectory {
   private StateDirectory() {}
@@ -29,7 +30,8 @@ final class StateDirectory {
     Path parent =
         (Path.of(state).isAbsolute() ? Path.of(state) : Path.of(home, ".local", "state"))
             .resolve("rankmesh");
-    Path directory = parent.resolve(Addresses.withoutBrackets(host) + "_" + port);
+    String machine = Addresses.isOfEveryMachine(host) ? "_" + Platform.MACHINE : "";
+    Path directory = parent.resolve(Addresses.withoutBrackets(host) + "_" + port + machine);
     try {
       Files.createDirectories(parent);
     } catch (IOException e) {

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigList;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.settings.Addresses;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -117,7 +118,7 @@ public final class NodeOptions {
               + hostname
               + ": other nodes can't use it; a name has letters, digits, '-' and '.', but no '_'");
     }
-    if (List.of("0.0.0.0", "[::]").contains(Addresses.host(hostname))) {
+    if (Addresses.resolve(hostname).filter(InetAddress::isAnyLocalAddress).isPresent()) {
       throw new IllegalArgumentException(
           "host name "
               + hostname

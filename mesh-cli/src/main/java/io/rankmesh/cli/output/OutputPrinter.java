@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.RankOutput.Stream;
+import io.rankmesh.internal.error.FileErrors;
 import io.rankmesh.internal.view.Words;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 
 import io.rankmesh.admin.RankOutput.Stream;
+import io.rankmesh.internal.error.FileErrors;
 import io.rankmesh.topology.WorldId;
 import java.io.IOException;
 import java.nio.ByteBuffer;

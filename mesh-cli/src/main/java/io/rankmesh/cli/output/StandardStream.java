@@ -1,6 +1,6 @@
 package io.rankmesh.cli.output;
 
-import io.rankmesh.internal.os.Exits;
+import io.rankmesh.internal.os.Processes;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.FilterOutputStream;
@@ -101,7 +101,7 @@ public enum StandardStream {
               .redirectOutput(Redirect.INHERIT)
               .redirectError(Redirect.INHERIT)
               .start();
-      return Exits.await(test) == 0;
+      return Processes.await(test) == 0;
     } catch (IOException e) {
       return false;
     }

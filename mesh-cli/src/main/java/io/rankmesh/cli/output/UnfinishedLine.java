@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.rankmesh.internal.error.FileErrors;
 import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,7 +27,7 @@ final class UnfinishedLine {
     private OverflowException(IOException cause) {
       super(
           "a long line can't be buffered in %s: %s"
-              .formatted(System.getProperty("java.io.tmpdir"), FileErrors.reason(cause)),
+              .formatted(TemporaryFiles.directory(), FileErrors.reason(cause)),
           cause);
     }
   }

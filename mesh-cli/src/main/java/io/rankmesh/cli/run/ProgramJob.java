@@ -12,6 +12,7 @@ import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.cli.client.SlowRanks;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
@@ -83,7 +84,7 @@ final class ProgramJob implements Workload {
         .thenCompose(
             done -> {
               onAccepted(mesh);
-              return failures.exitCode().whenComplete((code, failure) -> warnAboutUnreadInput());
+              return Futures.always(failures.exitCode(), this::warnAboutUnreadInput);
             });
   }
 

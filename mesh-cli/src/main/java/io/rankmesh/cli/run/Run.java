@@ -144,7 +144,7 @@ final class Run {
   /** Limits the wait for a driver's mesh, one of whose actors may be blocked in System.exit. */
   private void close(RunMesh where) {
     if (hasDriver) {
-      Background.completeOnTimeout(onNewThread("closing", where::close), null, CLOSING)
+      Background.completeOnTimeout(onNewThread(where::close), null, CLOSING)
           .exceptionally(
               failure -> {
                 sayOnce("", failure);
@@ -389,7 +389,14 @@ final class Run {
     if (failure != null) {
       onOutputLost(failure);
     }
-    closePrinter().whenCompleteAsync((closed, error) -> isOver = true, tasks::add);
+    closePrinter().whenCompleteAsync((closed, error) -> onPrinted(error), tasks::add);
+  }
+
+  private void onPrinted(Throwable failure) {
+    if (failure != null) {
+      onOutputLost(failure);
+    }
+    isOver = true;
   }
 
   /**
@@ -397,11 +404,11 @@ final class Run {
    * output.
    */
   private CompletableFuture<Void> closePrinter() {
-    return onNewThread("output", printer::close);
+    return onNewThread(printer::close);
   }
 
-  private static CompletableFuture<Void> onNewThread(String name, Runnable task) {
-    return CompletableFuture.runAsync(task, call -> new Thread(call, name).start());
+  private static CompletableFuture<Void> onNewThread(Runnable task) {
+    return CompletableFuture.runAsync(task, Background.OWN_THREAD);
   }
 
   private int exitCode() {

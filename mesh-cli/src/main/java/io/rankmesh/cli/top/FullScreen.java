@@ -1,6 +1,6 @@
 package io.rankmesh.cli.top;
 
-import io.rankmesh.internal.os.Exits;
+import io.rankmesh.internal.os.Processes;
 import java.io.IOError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -255,7 +255,7 @@ final class FullScreen implements AutoCloseable {
     try {
       // Setting the modes blocks until the job is in the foreground.
       String stop = "modes=$(stty -g); kill -s TSTP " + target + "; stty $modes";
-      Exits.await(new ProcessBuilder("/bin/sh", "-c", stop).inheritIO().start());
+      Processes.await(new ProcessBuilder("/bin/sh", "-c", stop).inheritIO().start());
     } catch (IOException e) {
       throw new UncheckedIOException("can't suspend: " + e.getMessage(), e);
     } finally {

@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.cli.options.NodeOptions;
+import io.rankmesh.internal.os.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,8 +25,8 @@ class StateDirectoryTest {
     String home = user.resolve("home").toString();
     String state = user.resolve("state").toString();
 
-    assertThat(StateDirectory.of(Map.of("HOME", home), "127.0.0.1", 25520))
-        .isEqualTo(Path.of(home, ".local/state/rankmesh/127.0.0.1_25520"));
+    assertThat(StateDirectory.of(Map.of("HOME", home), "10.0.0.1", 25520))
+        .isEqualTo(Path.of(home, ".local/state/rankmesh/10.0.0.1_25520"));
     assertThat(StateDirectory.of(Map.of("HOME", home, "XDG_STATE_HOME", state), "a.example", 7))
         .isEqualTo(Path.of(state, "rankmesh/a.example_7"));
     assertThat(StateDirectory.of(Map.of("HOME", home, "XDG_STATE_HOME", "relative"), "a", 7))
@@ -42,7 +43,7 @@ class StateDirectoryTest {
                 SystemCommand.defaults());
 
     assertThat(new SystemCommand().complete(defaults).getString("mesh.store.directory"))
-        .endsWith("/rankmesh/127.0.0.1_25520");
+        .endsWith("/rankmesh/127.0.0.1_25520_" + Platform.MACHINE);
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.rankmesh.actor.StatusMesh;
 import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.RankLocations;
 import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.ErrorText;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
@@ -276,8 +277,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
             : new MeshException(text);
     stopUnconfirmed(results);
     IntStream ranks = started.stream().mapToInt(actor -> actor.actorId().owner().rank().value());
-    return stop(ranks, world.settings().stopTimeout())
-        .handle((stopped, error) -> null)
+    return Futures.attempt(stop(ranks, world.settings().stopTimeout()))
         .thenCompose(x -> CompletableFuture.failedFuture(failure));
   }
 

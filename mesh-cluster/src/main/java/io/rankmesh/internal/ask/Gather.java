@@ -13,6 +13,7 @@ import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldWatch;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.messaging.Outbox;
 import io.rankmesh.internal.messaging.ReplyRefs;
@@ -154,7 +155,7 @@ public final class Gather<R> implements WorldWatch.Listener {
     try {
       watch = world;
       CachedWorld known = world.add(this);
-      settled.whenComplete((failures, error) -> world.remove(this));
+      Futures.always(settled, () -> world.remove(this));
       if (outbox.isPresent()) {
         send(request);
       } else if (known.end().isPresent()) {

@@ -3,6 +3,7 @@ package io.rankmesh.internal.client;
 import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.MeshException;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.discovery.SeedDiagnosis;
 import io.rankmesh.internal.link.Links;
@@ -57,8 +58,8 @@ public final class Attachment {
                           }
                         }))
             .toArray(CompletableFuture<?>[]::new);
-    CompletableFuture.allOf(attempts)
-        .handle((replied, noReply) -> result.isDone())
+    Futures.attempt(CompletableFuture.allOf(attempts))
+        .thenApply(any -> result.isDone())
         .thenCompose(
             isDone ->
                 isDone

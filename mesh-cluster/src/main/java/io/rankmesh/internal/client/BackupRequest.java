@@ -8,6 +8,7 @@ import io.rankmesh.MeshException;
 import io.rankmesh.admin.Environment.CodeJar;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodeSettings;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.protocol.CodeMessage;
@@ -69,9 +70,10 @@ public final class BackupRequest {
     List<CodeJar> code = Backups.code(worlds);
     CompletableFuture<List<Path>> jars = client.pending();
     ActorRef<Command> download = client.start(download(code, jars), "backup");
-    return jars.thenApplyAsync(
-            files -> write(records, worlds, files), MeshProps.blockingExecutor(system))
-        .whenComplete((saved, failure) -> download.tell(new Stop()))
+    return Futures.always(
+            jars.thenApplyAsync(
+                files -> write(records, worlds, files), MeshProps.blockingExecutor(system)),
+            () -> download.tell(new Stop()))
         .exceptionally(
             failure -> {
               throw new MeshException("backup %s: %s".formatted(file, Throwables.message(failure)));

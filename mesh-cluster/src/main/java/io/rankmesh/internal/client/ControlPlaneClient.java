@@ -21,6 +21,7 @@ import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.client.RetriedRequest.Request;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.protocol.Timeouts;
@@ -199,7 +200,7 @@ public final class ControlPlaneClient {
   public <T> CompletableFuture<T> pending() {
     CompletableFuture<T> future = new CompletableFuture<>();
     pending.add(future);
-    future.whenComplete((value, failure) -> pending.remove(future));
+    Futures.always(future, () -> pending.remove(future));
     failIfTerminated(future);
     return future;
   }
@@ -247,9 +248,9 @@ public final class ControlPlaneClient {
    */
   static CompletableFuture<?> ping(ActorSystem<?> system, String contact, Duration timeout) {
     ControlPlaneClient temporary = new ControlPlaneClient(system, contact);
-    return temporary
-        .request(snapshotRequest(NOTHING, timeout), timeout.dividedBy(10))
-        .whenComplete((reply, failure) -> temporary.terminationWatch.tell(Done.getInstance()));
+    return Futures.always(
+        temporary.request(snapshotRequest(NOTHING, timeout), timeout.dividedBy(10)),
+        () -> temporary.terminationWatch.tell(Done.getInstance()));
   }
 
   /**

@@ -8,6 +8,7 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.cache.WorldCache;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.Throwables;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +34,7 @@ public record EventStream(
       onClosed();
     }
     Runnable close = () -> actor.tell(new WorldSubscription.Close());
-    terminated.whenComplete((done, failure) -> close.run());
+    Futures.always(terminated, close);
     return close;
   }
 

@@ -13,6 +13,7 @@ import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.messaging.Outbox;
@@ -73,7 +74,7 @@ public final class ServiceClient implements Outbox.Directory {
         task,
         () -> Background.completeOnTimeout(outbox.whenEmpty(), Done.getInstance(), linger));
     shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), task, outbox::close);
-    client.pending().whenComplete((never, terminated) -> outbox.close());
+    Futures.always(client.pending(), outbox::close);
     return service;
   }
 

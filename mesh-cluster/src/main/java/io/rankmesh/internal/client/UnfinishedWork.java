@@ -7,6 +7,7 @@ import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Callbacks;
+import io.rankmesh.internal.concurrent.Futures;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +50,7 @@ public final class UnfinishedWork implements Extension {
   /** Registers a warning to log if the mesh closes before {@code work} completes. */
   public void add(CompletionStage<?> work, String warning) {
     warnings.put(work, warning);
-    work.whenComplete((result, failure) -> warnings.remove(work));
+    Futures.always(work, () -> warnings.remove(work));
   }
 
   /**
@@ -74,8 +75,7 @@ public final class UnfinishedWork implements Extension {
         calls -> {
           CompletableFuture<Void> running = CompletableFuture.runAsync(calls, threads);
           runningHandlers.add(running);
-          running.whenComplete(
-              (done, failure) -> runningHandlers.removeIf(CompletableFuture::isDone));
+          Futures.always(running, () -> runningHandlers.removeIf(CompletableFuture::isDone));
         });
   }
 
@@ -86,8 +86,9 @@ public final class UnfinishedWork implements Extension {
   public void awaitHandlers() {
 
     CompletableFuture<Boolean> haveEnded =
-        CompletableFuture.allOf(runningHandlers.toArray(CompletableFuture<?>[]::new))
-            .handle((done, failure) -> true);
+        Futures.attempt(
+                CompletableFuture.allOf(runningHandlers.toArray(CompletableFuture<?>[]::new)))
+            .thenApply(any -> true);
 
     if (!Background.completeOnTimeout(haveEnded, false, HANDLER_TIMEOUT).join()) {
       runningHandlers.clear(); // so that another close does not wait again

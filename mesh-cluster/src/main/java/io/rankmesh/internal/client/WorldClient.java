@@ -12,6 +12,7 @@ import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.Router;
@@ -110,7 +111,7 @@ public record WorldClient(WorldWatch watch, Router router, Optional<ServiceClien
     return watch
         .client()
         .stop(ref())
-        .thenCompose(report -> watch.sync().handle((state, silence) -> report));
+        .thenCompose(report -> Futures.attempt(watch.sync()).thenApply(any -> report));
   }
 
   /**

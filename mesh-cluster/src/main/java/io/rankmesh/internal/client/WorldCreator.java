@@ -3,6 +3,7 @@ package io.rankmesh.internal.client;
 import akka.Done;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.WallClock;
@@ -186,9 +187,8 @@ public record WorldCreator(ControlPlaneClient client) {
     return create(spec)
         .exceptionallyCompose(
             failure ->
-                client
-                    .compare(spec)
-                    .handle((now, silence) -> now instanceof WorldComparison.Exists)
+                Futures.attempt(client.compare(spec))
+                    .thenApply(now -> now.orElse(null) instanceof WorldComparison.Exists)
                     .thenCompose(
                         exists ->
                             exists ? getOrCreate(spec) : CompletableFuture.failedFuture(failure)));

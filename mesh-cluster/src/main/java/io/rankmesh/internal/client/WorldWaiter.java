@@ -7,6 +7,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.client.WaitLimits.Timeout;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.Timers;
@@ -120,8 +121,9 @@ final class WorldWaiter<S, T> {
   private Behavior<Command> waiting() {
     WorldWatch.Listener listener = change -> self.tell(new Changed(change.after()));
     source.watch().ifPresent(watch -> watch.add(listener));
-    result.whenComplete(
-        (any, failure) -> {
+    Futures.always(
+        result,
+        () -> {
           source.watch().ifPresent(watch -> watch.remove(listener));
           self.tell(new ResultCompleted());
         });

@@ -17,6 +17,7 @@ import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.cache.WorldDiff;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.settings.MeshProps;
@@ -146,9 +147,11 @@ public final class WorldWatch implements WorldSubscription.Listener {
   public CompletableFuture<CachedWorld> sync() {
     CompletableFuture<Done> synced = client.pending();
     subscriber().tell(new WorldSubscription.Sync(synced));
-    return CompletableFuture.anyOf(terminated, synced)
-        // The caller's stages must not run on the subscription's thread, which they could block.
-        .whenCompleteAsync((any, failure) -> {}, MeshProps.executor(client.system()))
+    // The caller's stages must not run on the subscription's thread, which they could block.
+    return Futures.always(
+            CompletableFuture.anyOf(terminated, synced),
+            () -> {},
+            MeshProps.executor(client.system()))
         .thenApply(
             any -> {
               synced.complete(Done.getInstance());

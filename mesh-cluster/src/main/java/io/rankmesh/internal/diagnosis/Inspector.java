@@ -22,6 +22,7 @@ import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.client.WorldLookup;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.stacks.StackAnalysis;
 import io.rankmesh.internal.wire.TypedSelection;
@@ -262,10 +263,11 @@ public final class Inspector {
             .mapAsyncUnordered(
                 MAX_OUTSTANDING,
                 to ->
-                    to.getValue()
-                        .<R>ask(replyTo -> request.apply(to.getKey(), replyTo), within)
-                        .thenAccept(reply -> replies.put(to.getKey(), reply))
-                        .handle((replied, silence) -> Done.getInstance()));
+                    Futures.attempt(
+                            to.getValue()
+                                .<R>ask(replyTo -> request.apply(to.getKey(), replyTo), within)
+                                .thenAccept(reply -> replies.put(to.getKey(), reply)))
+                        .thenApply(any -> Done.getInstance()));
     Background.fromAkka(asks.run(client.system()))
         .thenRun(() -> result.complete(Map.copyOf(replies)));
     return result;

@@ -9,6 +9,7 @@ import akka.remote.artery.tcp.ConfigSSLEngineProvider;
 import com.typesafe.config.Config;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.MeshProps;
 import java.io.EOFException;
@@ -17,6 +18,7 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -160,18 +162,20 @@ public final class SeedDiagnosis {
   private Optional<String> connectionProblem(Address seed) {
     String host = seed.getHost().orElseThrow();
     String transport = artery.getString("transport");
-    try (Socket socket = new Socket()) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       InetAddress ip = InetAddress.getByName(host);
       if (transport.equals(UDP)) {
         return Optional.empty();
       }
       int port = seed.getPort().orElseThrow();
       socket.connect(new InetSocketAddress(ip, port), Math.toIntExact(TIMEOUT.toMillis()));
-      String own = artery.getString("canonical.hostname");
-      if (InetAddress.getByName(own).isLoopbackAddress() && !isOfThisMachine(ip)) {
+      Config own = system.settings().config();
+      if (!isOfThisMachine(ip)
+          && (Addresses.listensOnLoopback(own)
+              || Addresses.isOfEveryMachine(artery.getString("canonical.hostname")))) {
         return Optional.of(
-            "which can't reach this program at %s; give the address of this machine with --bind"
-                .formatted(own));
+            "which can't reach this program at %s, a loopback address here; give the IP address of this machine with --bind"
+                .formatted(artery.getString("canonical.hostname")));
       }
       return transport.equals("tls-tcp") ? greetWithTls(socket, host, port) : greet(socket);
     } catch (UnknownHostException e) {
@@ -310,7 +314,7 @@ public final class SeedDiagnosis {
     if (artery.getString("transport").equals(UDP)) {
       return true;
     }
-    try (Socket socket = new Socket()) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       socket.connect(new InetSocketAddress(host, port), Math.toIntExact(TIMEOUT.toMillis()));
       return true;
     } catch (IOException e) {
@@ -329,14 +333,13 @@ public final class SeedDiagnosis {
   public static CompletableFuture<ActorRef> firstToRespond(
       ActorSystem<?> system, List<String> paths, Duration timeout) {
     CompletableFuture<ActorRef> first = new CompletableFuture<>();
-    CompletableFuture.allOf(
+    Futures.always(
+        CompletableFuture.allOf(
             paths.stream()
                 .map(path -> system.classicSystem().actorSelection(path).resolveOne(timeout))
                 .map(found -> Background.fromAkka(found).thenAccept(first::complete))
-                .toArray(CompletableFuture<?>[]::new))
-        .whenComplete(
-            (all, noResponse) ->
-                first.completeExceptionally(new NoSuchElementException("no node responds")));
+                .toArray(CompletableFuture<?>[]::new)),
+        () -> first.completeExceptionally(new NoSuchElementException("no node responds")));
     return first;
   }
 }

@@ -23,6 +23,7 @@ import io.rankmesh.internal.controlplane.ControlPlaneSetup;
 import io.rankmesh.internal.controlplane.SystemSettings;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.downing.MeshStopped;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.membership.ClusterMembership;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
@@ -150,7 +151,17 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
     Duration timeout = NodeTermination.phaseTimeout(system);
     Instant latest = AwakeClock.instant().plus(timeout);
     Background.orTimeout(store.stopMesh(), timeout)
-        .whenComplete((stored, failure) -> terminateLast(latest));
+        .whenComplete(
+            (stored, failure) -> {
+              if (failure != null) {
+                system
+                    .log()
+                    .warn(
+                        "the stores have not confirmed the shutdown of the mesh ({}); if it returns when its nodes restart, shut it down again",
+                        Throwables.message(failure));
+              }
+              terminateLast(latest);
+            });
   }
 
   /**

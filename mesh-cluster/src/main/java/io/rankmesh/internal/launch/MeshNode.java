@@ -94,7 +94,12 @@ public final class MeshNode implements Extension {
     }
     if (self.hasRole(MeshRoles.SYSTEM) || self.hasRole(MeshRoles.HOST)) {
       Leases.get(system);
-      MeshProps.blockingExecutor(system).execute(() -> warnIfExposed(system));
+      MeshProps.blockingExecutor(system)
+          .execute(
+              () -> {
+                warnIfExposed(system);
+                warnIfHidden(system);
+              });
     }
     MeshVersion.publish(system);
     ManualDowning.start(system);
@@ -133,6 +138,20 @@ public final class MeshNode implements Extension {
           "akka.remote.artery.canonical.hostname: procs and clients can't reach this node as %s; write \"%s\", also in the seed nodes"
               .formatted(host, Addresses.host(host)));
     }
+  }
+
+  private static void warnIfHidden(ActorSystem<?> system) {
+    String host = Addresses.listensOn(system.settings().config());
+    Addresses.resolve(host)
+        .filter(ip -> ip.isLoopbackAddress() && !Addresses.isOfEveryMachine(host))
+        .ifPresent(
+            ip ->
+                LOG.warn(
+                    "other machines can't reach this node, because its name {} resolves to the"
+                        + " loopback address {} here (see /etc/hosts); give its IP address with"
+                        + " --bind or akka.remote.artery.canonical.hostname",
+                    host,
+                    ip.getHostAddress()));
   }
 
   private static void warnIfExposed(ActorSystem<?> system) {

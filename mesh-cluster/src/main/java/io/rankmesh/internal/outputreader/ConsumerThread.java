@@ -1,16 +1,20 @@
 package io.rankmesh.internal.outputreader;
 
 import io.rankmesh.admin.RankOutput;
+import io.rankmesh.internal.concurrent.RetryingPool;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 
 /** Calls a consumer of output on a thread of its own, which it may block for any time. */
 final class ConsumerThread {
   private final Consumer<RankOutput> consumer;
-  private final ExecutorService thread = Executors.newSingleThreadExecutor(ConsumerThread::daemon);
+  private final ExecutorService thread =
+      RetryingPool.of(
+          1, Duration.ofMinutes(1), new LinkedBlockingQueue<>(), ConsumerThread::daemon);
   private CompletableFuture<Void> delivered = CompletableFuture.completedFuture(null);
   private volatile boolean isClosed;
 

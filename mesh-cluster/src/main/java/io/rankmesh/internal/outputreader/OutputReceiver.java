@@ -18,6 +18,7 @@ import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.WorldSubscription;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.outputreader.HostPoll.Health;
@@ -287,10 +288,8 @@ final class OutputReceiver {
   private void search() {
     mustSearch = false;
     searches++;
-    client
-        .snapshot(SnapshotFilter.all())
-        .whenComplete(
-            (state, failure) -> context.getSelf().tell(new Found(Optional.ofNullable(state))));
+    Futures.attempt(client.snapshot(SnapshotFilter.all()))
+        .thenAccept(state -> context.getSelf().tell(new Found(state)));
   }
 
   private Behavior<Command> onFound(Found found) {

@@ -17,6 +17,7 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.WorldSubscription;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.controlplane.LargeReplies;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.membership.NodeActors;
@@ -206,12 +207,13 @@ public final class Recorder {
   private Behavior<Command> onSample(Duration interval) {
     Duration maxAge = interval.multipliedBy(3).dividedBy(4);
     for (String host : rounds.begin(hosts())) {
-      context.pipeToSelf(
-          NodeActors.hostAgent(context.getSystem(), host)
-              .<HostUsage>ask(
-                  replyTo -> new HostMessage.ReadUsage(maxAge, replyTo),
-                  Timeouts.limited(interval.multipliedBy(SILENT_INTERVALS))),
-          (usage, silence) -> new HostReplied(host, Optional.ofNullable(usage)));
+      ActorRef<Command> self = context.getSelf();
+      Futures.attempt(
+              NodeActors.hostAgent(context.getSystem(), host)
+                  .<HostUsage>ask(
+                      replyTo -> new HostMessage.ReadUsage(maxAge, replyTo),
+                      Timeouts.limited(interval.multipliedBy(SILENT_INTERVALS))))
+          .thenAccept(usage -> self.tell(new HostReplied(host, usage)));
     }
     return Behaviors.same();
   }

@@ -12,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -291,9 +290,7 @@ public final class StoreDirectory implements AutoCloseable {
     if (e instanceof NoSuchFileException missing) {
       return missing.getFile() + " does not exist";
     }
-    return e instanceof FileSystemException file && file.getReason() == null
-        ? e.toString()
-        : Throwables.message(e);
+    return Throwables.message(e);
   }
 
   @Override

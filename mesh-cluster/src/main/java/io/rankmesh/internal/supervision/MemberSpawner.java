@@ -10,6 +10,7 @@ import io.rankmesh.internal.ask.Recipients;
 import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.RankLocations;
 import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.messaging.Cast;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.protocol.Timeouts;
@@ -100,7 +101,7 @@ public record MemberSpawner(
             .scheduler()
             .scheduleWithFixedDelay(
                 interval, interval, () -> keepalive.accept(timeout), MeshProps.executor(system));
-    spawned.whenComplete((started, failure) -> timer.cancel());
+    Futures.always(spawned, timer::cancel);
   }
 
   @Override

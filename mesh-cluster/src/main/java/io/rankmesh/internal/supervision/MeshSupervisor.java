@@ -20,6 +20,7 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.concurrent.Callbacks;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.internal.time.Timers;
@@ -314,10 +315,11 @@ public final class MeshSupervisor {
     CompletableFuture<?> stopped = stop;
     if (!restarts.inProgress().isEmpty()) {
       stopped =
-          CompletableFuture.allOf(restarts.inProgress().toArray(CompletableFuture<?>[]::new))
-              .handle((started, failure) -> stop)
-              .thenCompose(first -> first.handle((any, failure) -> calls.stop()))
-              .thenCompose(again -> again.thenApply(any -> null));
+          Futures.attempt(
+                  CompletableFuture.allOf(
+                      restarts.inProgress().toArray(CompletableFuture<?>[]::new)))
+              .thenCompose(started -> Futures.attempt(stop))
+              .thenCompose(first -> calls.stop());
     }
     ActorRef<Command> self = context.getSelf();
     stopped.whenComplete(

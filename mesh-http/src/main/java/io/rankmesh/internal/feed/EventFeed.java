@@ -4,6 +4,7 @@ import io.rankmesh.Mesh;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Futures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -37,13 +38,15 @@ public final class EventFeed implements AutoCloseable {
     if (closed.isDone()) {
       return;
     }
-    mesh.events(SnapshotFilter.all(), this::onEvent)
-        .thenCompose(
-            subscription -> {
-              closed.thenRun(subscription::close);
-              return subscription.whenTerminated();
-            })
-        .whenCompleteAsync((done, failure) -> subscribe(), AFTER_BACKOFF);
+    Futures.always(
+        mesh.events(SnapshotFilter.all(), this::onEvent)
+            .thenCompose(
+                subscription -> {
+                  closed.thenRun(subscription::close);
+                  return subscription.whenTerminated();
+                }),
+        this::subscribe,
+        AFTER_BACKOFF);
   }
 
   private void onEvent(WorldEvent event) {

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.feed;
 
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Futures;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +34,11 @@ public final class ReplyCache<T> {
       sentAtNanos = now;
       shared =
           Optional.of(
-              request.get().whenComplete((reply, failure) -> latest = Optional.ofNullable(reply)));
+              request
+                  .get()
+                  .whenComplete(
+                      (reply, failure) ->
+                          latest = failure == null ? Optional.of(reply) : Optional.empty()));
     }
     return shared.orElseThrow().copy();
   }
@@ -45,8 +50,7 @@ public final class ReplyCache<T> {
    * @return empty if the last request that has ended has failed, or if none has ended
    */
   public synchronized CompletableFuture<Optional<T>> getOrLatest(Duration timeout) {
-    CompletableFuture<Optional<T>> reply =
-        get().handle((value, failure) -> Optional.ofNullable(value));
+    CompletableFuture<Optional<T>> reply = Futures.attempt(get());
     long leftNanos = timeout.toNanos() - (nanoTime.getAsLong() - sentAtNanos);
     return Background.completeOnTimeout(reply, latest, Duration.ofNanos(leftNanos));
   }

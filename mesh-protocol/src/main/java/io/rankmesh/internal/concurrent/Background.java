@@ -1,13 +1,10 @@
 package io.rankmesh.internal.concurrent;
 
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
-
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +16,8 @@ public final class Background {
   /** Runs tasks, which may block now and then. */
   public static final Executor EXECUTOR = ElasticPool.unbounded("mesh-background", 2);
 
-  private static final ScheduledThreadPoolExecutor TIMER =
-      new ScheduledThreadPoolExecutor(1, task -> ElasticPool.daemon("mesh-timer", task));
-
-  static {
-    TIMER.setRemoveOnCancelPolicy(true);
-  }
+  /** Runs each task on a thread of its own, which it may block for any time. */
+  public static final Executor OWN_THREAD = RetryingPool.of("mesh-waiting", Integer.MAX_VALUE);
 
   private Background() {}
 
@@ -70,11 +63,11 @@ public final class Background {
   private static <T> CompletableFuture<T> onTimeout(
       CompletableFuture<T> future, Duration timeout, Runnable action) {
     Future<?> timer = schedule(timeout, EXECUTOR, action);
-    future.handle((value, failure) -> timer.cancel(false));
+    Futures.always(future, () -> timer.cancel(false));
     return future;
   }
 
   private static Future<?> schedule(Duration delay, Executor executor, Runnable task) {
-    return TIMER.schedule(() -> executor.execute(task), NANOSECONDS.convert(delay), NANOSECONDS);
+    return Threads.schedule(delay, () -> executor.execute(task));
   }
 }

@@ -46,7 +46,7 @@ public final class Callbacks implements Executor {
    */
   public static <T> CompletableFuture<T> forCaller(CompletableFuture<T> future) {
     CompletableFuture<T> copy = Background.copy(future, threads());
-    copy.handle((value, failure) -> future.cancel(false));
+    Futures.always(copy, () -> future.cancel(false));
     return copy;
   }
 

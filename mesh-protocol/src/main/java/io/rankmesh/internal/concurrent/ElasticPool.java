@@ -1,14 +1,10 @@
 package io.rankmesh.internal.concurrent;
 
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
-import static java.util.concurrent.TimeUnit.SECONDS;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 
@@ -17,12 +13,12 @@ import java.util.function.BiPredicate;
  * task blocks, up to a maximum, and removes the extra thread when the task completes. Tasks that
  * block forever therefore do not starve the others.
  *
- * <p>Each task costs two writes to memory of its own thread. A monitor thread reads the counters of
- * all threads a few times a second.
+ * <p>Each task costs two writes to memory of its own thread. A timer reads the counters of all
+ * threads a few times a second.
  */
-public final class ElasticPool extends ThreadPoolExecutor {
+public final class ElasticPool extends RetryingPool {
   /** Idle time after which an extra thread exits. Constant, because a new thread costs little. */
-  private static final long IDLE_S = 10;
+  private static final Duration IDLE = Duration.ofSeconds(10);
 
   /** Factor by which the interval between checks grows while the pool is idle. */
   private static final long IDLE_TICKS = 5;
@@ -48,7 +44,7 @@ public final class ElasticPool extends ThreadPoolExecutor {
   private static final class Worker {
     final Thread thread = Thread.currentThread();
     final AtomicLong count = new AtomicLong();
-    long lastSeen = -1; // accessed only by the monitor thread
+    long lastSeen = -1; // accessed only by the timer
 
     void step() {
       count.setRelease(count.getPlain() + 1);
@@ -70,7 +66,7 @@ public final class ElasticPool extends ThreadPoolExecutor {
   }
 
   private ElasticPool(Size size, ThreadFactory threads, BiPredicate<Runnable, Error> errorHandler) {
-    super(size.width(), Integer.MAX_VALUE, IDLE_S, SECONDS, new LinkedBlockingQueue<>(), threads);
+    super(size.width(), IDLE, new LinkedBlockingQueue<>(), threads);
     this.size = size;
     this.errorHandler = errorHandler;
   }
@@ -78,15 +74,7 @@ public final class ElasticPool extends ThreadPoolExecutor {
   /** Starts a pool of daemon threads that adds any number of them, and lives as long as the JVM. */
   static ElasticPool unbounded(String name, int width) {
     Size size = new Size(width, Integer.MAX_VALUE - width, Duration.ofMillis(100));
-    return start(name, size, task -> daemon(name, task), (task, error) -> false);
-  }
-
-  /** Creates a daemon thread that keeps no class loader or thread-local value of its creator. */
-  public static Thread daemon(String name, Runnable task) {
-    Thread thread = new Thread(null, task, name, 0, false);
-    thread.setDaemon(true);
-    thread.setContextClassLoader(ElasticPool.class.getClassLoader());
-    return thread;
+    return start(size, task -> Threads.daemon(name, task), (task, error) -> false);
   }
 
   /**
@@ -96,27 +84,11 @@ public final class ElasticPool extends ThreadPoolExecutor {
    *     logged the error
    */
   public static ElasticPool start(
-      String name, Size size, ThreadFactory threads, BiPredicate<Runnable, Error> errorHandler) {
+      Size size, ThreadFactory threads, BiPredicate<Runnable, Error> errorHandler) {
     ElasticPool pool = new ElasticPool(size, threads, errorHandler);
-    daemon(name + "-watch", pool::watch).start();
+    pool.addThread(); // so that it has one in a later shortage
+    pool.watch();
     return pool;
-  }
-
-  /**
-   * Queues the task for the existing threads if the operating system refuses a new one. If all
-   * threads also die during this call, the task may be queued twice, or be queued although the call
-   * throws.
-   */
-  @Override
-  public void execute(Runnable task) {
-    try {
-      super.execute(task);
-    } catch (OutOfMemoryError noThread) {
-      if (getPoolSize() == 0) {
-        throw noThread;
-      }
-      getQueue().add(task);
-    }
   }
 
   @Override
@@ -140,14 +112,13 @@ public final class ElasticPool extends ThreadPoolExecutor {
   }
 
   private void watch() {
+    boolean anyRuns = true;
     try {
-      long tick = size.heldAfter().toNanos();
-      boolean anyRuns = true;
-      while (!awaitTermination(anyRuns ? tick : IDLE_TICKS * tick, NANOSECONDS) && !isShutdown()) {
-        anyRuns = adapt();
+      anyRuns = adapt();
+    } finally { // the heap may be full
+      if (!isShutdown()) {
+        Threads.schedule(size.heldAfter().multipliedBy(anyRuns ? 1 : IDLE_TICKS), this::watch);
       }
-    } catch (InterruptedException e) {
-      // Interrupts are not expected. After one, the pool keeps its current size.
     }
   }
 
@@ -172,7 +143,7 @@ public final class ElasticPool extends ThreadPoolExecutor {
         setCorePoolSize(width);
       }
     } catch (OutOfMemoryError noThread) {
-      setCorePoolSize(size.width()); // the next check tries again
+      addThread(); // which keeps trying
     }
     return anyRuns;
   }

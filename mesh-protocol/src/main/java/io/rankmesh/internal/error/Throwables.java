@@ -2,6 +2,7 @@ package io.rankmesh.internal.error;
 
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.file.FileSystemException;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -54,6 +55,9 @@ public final class Throwables {
   /** Returns the message of the unwrapped exception, or its class if it has none. */
   public static String message(Throwable failure) {
     Throwable cause = unwrap(failure);
+    if (cause instanceof FileSystemException onFile && onFile.getReason() == null) {
+      return onFile.getMessage() + ": " + FileErrors.reason(onFile);
+    }
     return cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }
 

@@ -1,16 +1,18 @@
 package io.rankmesh.internal.settings;
 
+import com.typesafe.config.Config;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Gives each address one form, because Akka and the mesh compare addresses as text. An IPv6 address
- * has the short form of RFC 5952, in brackets: {@code [fd00::1]}. Any other text stays as it is,
- * and no name is looked up.
+ * has the short form of RFC 5952, in brackets: {@code [fd00::1]}. Any other text stays as it is.
+ * Only the checks of addresses look up names, and so may block.
  */
 public final class Addresses {
   private static final Pattern IPV6 =
@@ -49,6 +51,36 @@ public final class Addresses {
   /** Removes the brackets of an IPv6 address, as other programs expect when there is no port. */
   public static String withoutBrackets(String host) {
     return host.replaceAll("[\\[\\]]", "");
+  }
+
+  /** Returns the address to which a host name resolves on this machine. */
+  public static Optional<InetAddress> resolve(String host) {
+    try {
+      return Optional.of(InetAddress.getByName(host));
+    } catch (UnknownHostException e) { // includes Akka's placeholder <getHostAddress>
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the host name or address at which a node with these settings listens. */
+  public static String listensOn(Config root) {
+    Config artery = root.getConfig("akka.remote.artery");
+    String bound = artery.getString("bind.hostname");
+    return bound.isEmpty() ? artery.getString("canonical.hostname") : bound;
+  }
+
+  /** Returns whether only this machine can connect to a node with these settings. */
+  public static boolean listensOnLoopback(Config root) {
+    return resolve(listensOn(root)).filter(InetAddress::isLoopbackAddress).isPresent();
+  }
+
+  /**
+   * Returns whether a host stands for loopback on every machine. The name of a machine may do so
+   * only on that machine, as on Debian.
+   */
+  public static boolean isOfEveryMachine(String host) {
+    return host.matches("(?i).*(localhost|loopback).*|[\\d.]+|.*:.*")
+        && resolve(host).filter(InetAddress::isLoopbackAddress).isPresent();
   }
 
   /** Omits the first of the longest runs of zero groups. */

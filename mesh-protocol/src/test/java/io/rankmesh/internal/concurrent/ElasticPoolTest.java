@@ -21,7 +21,6 @@ class ElasticPoolTest {
   private final AtomicInteger refusals = new AtomicInteger();
   private final ElasticPool pool =
       ElasticPool.start(
-          "test",
           new ElasticPool.Size(WIDTH, EXTRA, Duration.ofMillis(5)),
           this::newThread,
           (task, error) -> false);

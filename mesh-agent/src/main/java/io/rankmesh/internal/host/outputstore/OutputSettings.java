@@ -1,6 +1,7 @@
 package io.rankmesh.internal.host.outputstore;
 
 import com.typesafe.config.Config;
+import io.rankmesh.internal.os.TemporaryFiles;
 import io.rankmesh.internal.settings.Settings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +20,7 @@ public record OutputSettings(
     Settings in = Settings.at(root, "mesh.host.output");
     String directory = in.text("directory");
     return new OutputSettings(
-        Path.of(directory.isEmpty() ? System.getProperty("java.io.tmpdir") : directory),
+        directory.isEmpty() ? TemporaryFiles.directory() : Path.of(directory),
         in.bytes("spool-size", 32 * 1024, 1L << 40),
         in.positiveDuration("retention"),
         in.duration("shutdown-timeout"));

@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.AskPattern;
 import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.admin.WorldUsage.Usage;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.host.usage.UsageSampler.ProcProcess;
 import io.rankmesh.internal.os.ProcessTable;
 import io.rankmesh.internal.os.ProcessTreeMeter;
@@ -80,9 +81,10 @@ final class ProcessSampler {
       Jvm jvm = jvms.computeIfAbsent(proc.proc(), none -> new Jvm());
       proc.agent().filter(any -> !jvm.isAsked).ifPresent(agent -> replies.add(ask(jvm, agent)));
     }
-    return Background.orTimeout(
-            CompletableFuture.allOf(replies.toArray(new CompletableFuture<?>[0])), REPLY_WAIT)
-        .handleAsync((all, timeout) -> collect(procs, byPid), thread);
+    return Futures.attempt(
+            Background.orTimeout(
+                CompletableFuture.allOf(replies.toArray(new CompletableFuture<?>[0])), REPLY_WAIT))
+        .thenApplyAsync(any -> collect(procs, byPid), thread);
   }
 
   private CompletableFuture<?> ask(Jvm jvm, ActorRef<ProcMessage> agent) {

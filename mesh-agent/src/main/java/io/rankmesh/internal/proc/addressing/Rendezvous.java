@@ -3,6 +3,7 @@ package io.rankmesh.internal.proc.addressing;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.UndeliverableException;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.settings.MeshProps;
@@ -111,7 +112,7 @@ public final class Rendezvous {
         reply -> state.completeAsync(() -> (MemberState) reply, MeshProps.executor(system));
     Runnable forget = () -> refs.close(replyTo, handler);
     refs.open(replyTo, handler);
-    state.whenComplete((reply, failure) -> forget.run());
+    Futures.always(state, forget);
     int own = actor.owner().rank().value();
     FindMember request = new FindMember(actor.name(), spawnId, endpoint, own, refs.ref(replyTo));
     send(actor.world().proc(rank), request, state, forget);

@@ -6,6 +6,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcSetup;
@@ -161,7 +162,7 @@ public record ProcStop(
     if (!callers.isEmpty() && !setup.isOnMember()) {
       done = done.thenCombine(confirm(result), (ended, ack) -> ack);
     }
-    done.whenComplete((ended, late) -> setup.onTerminated().accept(code));
+    Futures.always(done, () -> setup.onTerminated().accept(code));
     return Behaviors.stopped();
   }
 

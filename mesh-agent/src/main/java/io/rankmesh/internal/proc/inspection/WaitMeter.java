@@ -1,9 +1,10 @@
 package io.rankmesh.internal.proc.inspection;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.TimeUnit.MINUTES;
 
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.RetryingPool;
+import io.rankmesh.internal.concurrent.Threads;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
@@ -14,7 +15,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +29,11 @@ public final class WaitMeter {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final Executor reader =
-      new ThreadPoolExecutor(0, 1, 1, MINUTES, new LinkedBlockingQueue<>(), WaitMeter::thread);
+      RetryingPool.of(
+          1,
+          Duration.ofMinutes(1),
+          new LinkedBlockingQueue<>(),
+          task -> Threads.daemon("mesh-wait-meter", task));
   private CompletableFuture<Map<ProcId, Double>> latest = completedFuture(Map.of());
   private int skipped;
   private Optional<Long> readAt = Optional.empty(); // accessed only by the reader
@@ -70,11 +74,5 @@ public final class WaitMeter {
     }
     reading = Optional.empty();
     return fractions;
-  }
-
-  private static Thread thread(Runnable worker) {
-    Thread thread = new Thread(worker, "mesh-wait-meter");
-    thread.setDaemon(true);
-    return thread;
   }
 }

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.proc.lifecycle;
 
 import akka.actor.typed.ActorSystem;
+import io.rankmesh.internal.concurrent.Threads;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -49,6 +50,10 @@ public final class BlockingTasks {
 
   /** Runs the code of a task, or cancels the task if the ActorSystem has terminated. */
   void start(Task task, Runnable code) {
+    Threads.startWhenPossible(() -> submit(task, code));
+  }
+
+  private void submit(Task task, Runnable code) {
     try {
       pool.execute(() -> run(task, code));
     } catch (RejectedExecutionException e) {

@@ -41,10 +41,10 @@ public final class ElasticExecutor extends ExecutorServiceConfigurator {
 
   @Override
   public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory factory) {
-    return () -> ElasticPool.start(id, size, named(id), ActorErrors::terminated);
+    return () -> ElasticPool.start(size, named(threads, id), ActorErrors::terminated);
   }
 
-  private ThreadFactory named(String id) {
+  static ThreadFactory named(ThreadFactory threads, String id) {
     return threads instanceof MonitorableThreadFactory factory
         ? factory.withName(factory.name() + "-" + id)
         : threads;

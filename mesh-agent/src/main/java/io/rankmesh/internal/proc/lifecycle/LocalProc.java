@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcAgentCommand.NewClient;
 import io.rankmesh.internal.proc.ProcAgentCommand.SpawnLocally;
@@ -93,7 +94,7 @@ public final class LocalProc {
   private <T> CompletionStage<T> request(Function<CompletableFuture<T>, ProcAgentCommand> command) {
     CompletableFuture<T> reply = new CompletableFuture<>();
     pending.add(reply);
-    reply.whenComplete((result, failure) -> pending.remove(reply));
+    Futures.always(reply, () -> pending.remove(reply));
     commands.tell(command.apply(reply));
     if (hasTerminated) {
       end();

@@ -1,8 +1,9 @@
 package io.rankmesh.internal.subprocess.environment;
 
-import io.rankmesh.internal.os.Exits;
+import io.rankmesh.internal.error.FileErrors;
+import io.rankmesh.internal.os.Processes;
 import io.rankmesh.internal.os.TemporaryFiles;
-import io.rankmesh.internal.shell.UserEnvironment;
+import io.rankmesh.internal.shell.JvmOptions;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -42,12 +43,6 @@ public record JvmCommand(
   private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w+GC\\b");
   private static final Pattern OF_COLLECTOR =
       Pattern.compile(COLLECTOR + "|-XX:(NewRatio|ParallelGCThreads)=");
-
-  /** An option for a debugger, JMX or another agent. Parts of it may be quoted. */
-  private static final Pattern AGENT =
-      Pattern.compile(
-          "(?<!\\S)(?=[\"']?-(javaagent:|agentlib:|agentpath:|Xrun|Dcom\\.sun\\.management\\.))"
-              + "(\"[^\"]*\"|'[^']*'|[^\\s\"']+)+");
 
   private static final Pattern MAX_HEAP =
       Pattern.compile("(?:-Xmx|-XX:MaxHeapSize=)(\\d+)([kKmMgGtT]?)");
@@ -117,7 +112,7 @@ public record JvmCommand(
   public Optional<Long> chosenHeap(
       List<String> worldOptions, Map<String, String> variables, long totalBytes) {
     String all =
-        String.join(" ", optionsIn(variables), options.toString(), worldOptions.toString());
+        String.join(" ", JvmOptions.in(variables), options.toString(), worldOptions.toString());
     return last(MAX_HEAP, all)
         .map(
             size ->
@@ -134,12 +129,6 @@ public record JvmCommand(
     return option.matcher(options).results().reduce((earlier, later) -> later);
   }
 
-  private static String optionsIn(Map<String, String> variables) {
-    return UserEnvironment.JVM_OPTIONS.stream()
-        .map(name -> variables.getOrDefault(name, System.getenv().getOrDefault(name, "")))
-        .collect(Collectors.joining(" "));
-  }
-
   /**
    * Returns the command line with the options of a world, which override those of the mesh. If the
    * world or the environment selects a garbage collector, that of the mesh and its tuning are
@@ -149,7 +138,7 @@ public record JvmCommand(
    * @param variables those that the JVM gets in addition to the environment of this one
    */
   public List<String> command(List<String> worldOptions, Map<String, String> variables) {
-    String ofVariables = optionsIn(variables);
+    String ofVariables = JvmOptions.in(variables);
     boolean otherCollector =
         Stream.concat(worldOptions.stream(), Stream.of(ofVariables))
             .anyMatch(option -> COLLECTOR.matcher(option).find());
@@ -176,20 +165,6 @@ public record JvmCommand(
   }
 
   /**
-   * Returns the variables with JVM options, without the agents. An agent observes one JVM, and
-   * often listens at a fixed port.
-   *
-   * @param variables the environment that a proc would inherit
-   */
-  public static Map<String, String> withoutAgents(Map<String, String> variables) {
-    return UserEnvironment.JVM_OPTIONS.stream()
-        .filter(variables::containsKey)
-        .collect(
-            Collectors.toMap(
-                name -> name, name -> AGENT.matcher(variables.get(name)).replaceAll("")));
-  }
-
-  /**
    * Starts a process. If it runs the {@code java} of this JVM and one of its arguments is too long
    * for the system, such as a class path with a thousand jars, the JVM reads its arguments from a
    * temporary file.
@@ -198,17 +173,19 @@ public record JvmCommand(
     List<String> command = builder.command();
     int first = command.indexOf(java(Path.of(System.getProperty("java.home")))) + 1;
     if (first == 0 || command.stream().noneMatch(JvmCommand::isTooLong)) {
-      return builder.start();
+      return Processes.start(builder);
     }
     Path file = TemporaryFiles.newFile("rankmesh-", ".args"); // only the user has access
     boolean started = false;
     try {
       List<String> arguments = command.subList(first, command.size());
-      Files.write(file, arguments.stream().map(JvmCommand::quoted).toList(), NATIVE);
+      FileErrors.naming(
+          file,
+          () -> Files.write(file, arguments.stream().map(JvmCommand::quoted).toList(), NATIVE));
       List<String> shorter = new ArrayList<>(command.subList(0, first));
       shorter.add("@" + file);
-      Process process = builder.command(shorter).start();
-      Exits.of(process).thenRun(() -> file.toFile().delete());
+      Process process = Processes.start(builder.command(shorter));
+      Processes.exitOf(process).thenRun(() -> file.toFile().delete());
       started = true;
       return process;
     } finally {

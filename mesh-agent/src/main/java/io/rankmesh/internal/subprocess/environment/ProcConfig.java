@@ -9,6 +9,8 @@ import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValue;
+import io.rankmesh.internal.error.FileErrors;
+import io.rankmesh.internal.os.Platform;
 import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.Closeable;
@@ -34,7 +36,8 @@ public final class ProcConfig implements AutoCloseable {
   private static final ConfigParseOptions MUST_EXIST =
       ConfigParseOptions.defaults().setAllowMissing(false);
 
-  private static final String DIRECTORY = "rankmesh-host-";
+  /** Names the machine, because the temporary directory may be on a shared file system. */
+  private static final String DIRECTORY = "rankmesh-host-" + Platform.MACHINE + "-";
 
   private final Config host;
   private Optional<SettingsFile> file = Optional.empty();
@@ -99,8 +102,9 @@ public final class ProcConfig implements AutoCloseable {
         file = lock(TemporaryFiles.newDirectory(DIRECTORY)); // only the user has access
       }
       try {
-        Files.writeString(
-            file.get().path(), passedOn().root().render(ConfigRenderOptions.concise()));
+        Path path = file.get().path();
+        String settings = passedOn().root().render(ConfigRenderOptions.concise());
+        FileErrors.naming(path, () -> Files.writeString(path, settings));
       } catch (IOException e) {
         close(); // a later proc must not read a truncated file
         throw e;
@@ -110,7 +114,7 @@ public final class ProcConfig implements AutoCloseable {
   }
 
   private static Optional<SettingsFile> lock(Path directory) throws IOException {
-    return PrivateDirectory.lock(directory)
+    return PrivateDirectory.claim(directory)
         .map(lock -> new SettingsFile(directory.resolve("host.conf"), lock));
   }
 

@@ -3,6 +3,8 @@ package io.rankmesh.internal.subprocess.pipes;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.rankmesh.admin.RankOutput.Stream;
+import io.rankmesh.internal.concurrent.RetryingPool;
+import io.rankmesh.internal.concurrent.Threads;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -20,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class OutputForwarder {
   static final int MAX_WAITING_LINES = 2048;
-  private static final long IDLE_THREAD_MS = 1000;
+  private static final Duration IDLE = Duration.ofSeconds(1);
 
   private final OutputSink sink;
   private final Duration patience;
@@ -36,10 +38,8 @@ public final class OutputForwarder {
   public OutputForwarder(OutputSink sink, Duration patience) {
     this.sink = sink;
     this.patience = patience;
-    this.writer =
-        new ThreadPoolExecutor(
-            1, 1, IDLE_THREAD_MS, MILLISECONDS, waiting, OutputForwarder::thread, this::onFull);
-    writer.allowCoreThreadTimeOut(true);
+    this.writer = RetryingPool.of(1, IDLE, waiting, task -> Threads.daemon("proc-output", task));
+    writer.setRejectedExecutionHandler(this::onFull);
   }
 
   public void line(ProcId proc, Stream stream, String text) {
@@ -102,11 +102,5 @@ public final class OutputForwarder {
       Thread.currentThread().interrupt();
     }
     throw new RejectedExecutionException("the sink is blocked");
-  }
-
-  private static Thread thread(Runnable writing) {
-    Thread thread = new Thread(writing, "proc-output");
-    thread.setDaemon(true);
-    return thread;
   }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rankmesh.internal.os.ProcessState;
+import io.rankmesh.internal.os.Processes;
 import io.rankmesh.internal.os.TemporaryFiles;
 import io.rankmesh.internal.shell.UserEnvironment;
 import java.io.File;
@@ -138,7 +139,7 @@ record PySpy(Path program) {
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
     builder.environment().remove("RUST_LOG");
-    Process process = builder.start();
+    Process process = Processes.start(builder);
     try {
       if (process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
         return process.exitValue();

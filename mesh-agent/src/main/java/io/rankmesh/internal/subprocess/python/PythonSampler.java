@@ -1,10 +1,10 @@
 package io.rankmesh.internal.subprocess.python;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
-import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.rankmesh.admin.WorldStacks.Activity;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.RetryingPool;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.internal.subprocess.python.PySpy.Unavailable;
@@ -17,8 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.regex.Pattern;
 
 /**
@@ -74,20 +72,7 @@ public final class PythonSampler {
 
   private static Executor pool() {
     int threads = Math.min(16, Math.max(4, Runtime.getRuntime().availableProcessors()));
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            threads,
-            threads,
-            10,
-            SECONDS,
-            new LinkedBlockingQueue<>(),
-            task -> {
-              Thread thread = new Thread(task, "mesh-py-spy");
-              thread.setDaemon(true);
-              return thread;
-            });
-    pool.allowCoreThreadTimeOut(true);
-    return pool;
+    return RetryingPool.of("mesh-py-spy", threads);
   }
 
   /**

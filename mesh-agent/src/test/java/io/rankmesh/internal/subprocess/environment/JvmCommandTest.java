@@ -93,23 +93,6 @@ class JvmCommandTest {
   }
 
   @Test
-  @DisplayName("a proc inherits the options in its host's environment, except agents")
-  void removesAgentsFromTheEnvironment() {
-    Map<String, String> host =
-        Map.of(
-            "JAVA_TOOL_OPTIONS",
-            "-agentlib:jdwp=address=5005 -Xmx1g -Dcom.sun.management.jmxremote.port=9010",
-            "JDK_JAVA_OPTIONS",
-            "'-javaagent:/my agent.jar' -javaagent:\"/an agent.jar\"=9404 -Dmy-javaagent:a=b",
-            "OTHER",
-            "-javaagent:a.jar");
-
-    assertThat(JvmCommand.withoutAgents(host))
-        .isEqualTo(
-            Map.of("JAVA_TOOL_OPTIONS", " -Xmx1g ", "JDK_JAVA_OPTIONS", "  -Dmy-javaagent:a=b"));
-  }
-
-  @Test
   void namesTheArchiveBeforeAnyOtherOption() {
     JvmCommand jvm =
         new JvmCommand(

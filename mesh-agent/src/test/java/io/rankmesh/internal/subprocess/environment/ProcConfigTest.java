@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.internal.os.Platform;
+import io.rankmesh.internal.os.TemporaryFiles;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,8 +95,10 @@ class ProcConfigTest {
   }
 
   @Test
-  void deletesTheFileOfAHostThatWasKilledButNotOfOneThatRuns() throws IOException {
-    Path killed = Files.createTempDirectory("rankmesh-host-");
+  void deletesTheFileOfAHostThatWasKilledButNotOfOneThatMayRun() throws IOException {
+    Path elsewhere = TemporaryFiles.newDirectory("rankmesh-host-another-machine-");
+    Files.createFile(elsewhere.resolve("lock"));
+    Path killed = TemporaryFiles.newDirectory("rankmesh-host-" + Platform.MACHINE + "-");
     Files.writeString(killed.resolve("host.conf"), "password = secret");
     Files.createFile(killed.resolve("lock")); // from now on, any host may delete the directory
     try (ProcConfig running = new ProcConfig(ConfigFactory.defaultReference())) {
@@ -104,6 +108,10 @@ class ProcConfigTest {
 
       assertThat(file).exists();
       Waiting.untilAsserted(() -> assertThat(killed).doesNotExist());
+      assertThat(elsewhere).exists();
+    } finally {
+      Files.deleteIfExists(elsewhere.resolve("lock"));
+      Files.deleteIfExists(elsewhere);
     }
   }
 

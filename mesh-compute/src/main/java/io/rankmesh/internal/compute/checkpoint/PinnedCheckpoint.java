@@ -126,8 +126,8 @@ public final class PinnedCheckpoint extends StoredCheckpoint {
       return copies;
     } catch (IOException | UncheckedIOException e) {
       throw new CheckpointException(
-          "cannot copy the files of %s to %s: %s; set -Djava.io.tmpdir to a directory with room for them"
-              .formatted(path(), System.getProperty("java.io.tmpdir"), e),
+          "cannot copy the files of %s to %s: %s; set TMPDIR or -Djava.io.tmpdir to a directory with room for them"
+              .formatted(path(), TemporaryFiles.directory(), e),
           e);
     }
   }

@@ -16,6 +16,7 @@ import io.rankmesh.internal.code.CodeSettings;
 import io.rankmesh.internal.code.ManifestClassPath;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.compute.transport.LargeValues;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.shell.NestedJars;
@@ -275,7 +276,7 @@ public final class CodeServer implements Extension {
       }
     }
     running.put(ended, function);
-    ended.whenComplete((result, failure) -> running.remove(ended));
+    Futures.always(ended, () -> running.remove(ended));
   }
 
   /**

@@ -8,6 +8,7 @@ import io.rankmesh.internal.compute.closure.CodeServer.Fetched;
 import io.rankmesh.internal.compute.closure.CodeServer.Fingerprint;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.settings.MeshProps;
@@ -175,8 +176,9 @@ final class DriverClassLoader extends ClassLoader {
         system
             .scheduler()
             .scheduleWithFixedDelay(RETRY, RETRY, request, MeshProps.executor(system));
-    result.whenComplete(
-        (bytes, failure) -> {
+    Futures.always(
+        result,
+        () -> {
           retries.cancel();
           refs.close(replyTo, handler);
         });

@@ -12,6 +12,7 @@ import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.compute.transport.Connections;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.settings.MeshProps;
 import java.time.Duration;
 import java.util.List;
@@ -110,7 +111,7 @@ public final class SessionRenewer {
             "mesh-compute",
             () ->
                 Background.completeOnTimeout(
-                    action.get().handle((result, failure) -> Done.getInstance()),
+                    Futures.attempt(action.get()).thenApply(any -> Done.getInstance()),
                     Done.getInstance(),
                     EXIT_TIMEOUT));
   }

@@ -31,6 +31,7 @@ import io.rankmesh.internal.compute.job.JobMember.Aborted;
 import io.rankmesh.internal.compute.job.JobMember.AtCheckpoint;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
 import io.rankmesh.internal.compute.job.JobMember.Status;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.ErrorText;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.settings.MeshProps;
@@ -164,8 +165,9 @@ public final class Job {
   private Behavior<Command> start() {
     world.watch().add(listener);
     Cancellable atExit = SessionRenewer.atExit(context.getSystem(), this::stopAtExit);
-    result.whenComplete(
-        (results, failure) -> {
+    Futures.always(
+        result,
+        () -> {
           atExit.cancel();
           world.watch().remove(listener);
           self.tell(new CannotContinue("it was cancelled"));
@@ -509,7 +511,7 @@ public final class Job {
   }
 
   private Behavior<Command> stop(Runnable atEnd) {
-    stopMembers().whenComplete((report, failure) -> self.tell(new Stopped()));
+    Futures.always(stopMembers(), () -> self.tell(new Stopped()));
     return Behaviors.receive(Command.class)
         .onMessage(Stopped.class, stopped -> Behaviors.stopped())
         .onAnyMessage(late -> Behaviors.same())

@@ -139,7 +139,7 @@ final class JobLaunch {
         .thenCompose(answers -> judge(members, copy, answers))
         .whenComplete(
             (ready, failure) -> {
-              if (!(ready instanceof Ready)) {
+              if (failure != null || !(ready instanceof Ready)) {
                 members.stop();
               }
             });

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.compute.task;
 
+import io.rankmesh.internal.concurrent.Threads;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.concurrent.BlockingQueue;
@@ -33,9 +34,13 @@ final class ItemReader {
           }
           tasks.add(Optional.empty());
         };
-    Thread thread = new Thread(readAll, "mesh-map-input");
-    thread.setDaemon(true);
-    thread.start();
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    Threads.startWhenPossible(
+        () -> {
+          Thread thread = Threads.daemon("mesh-map-input", readAll);
+          thread.setContextClassLoader(loader);
+          thread.start();
+        });
   }
 
   private void put(Task task) {

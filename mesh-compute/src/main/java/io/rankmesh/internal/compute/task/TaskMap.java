@@ -23,6 +23,7 @@ import io.rankmesh.internal.compute.checkpoint.StoredResults;
 import io.rankmesh.internal.compute.closure.CodeServer.Prepared;
 import io.rankmesh.internal.compute.graph.Digests;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.settings.MeshProps;
 import java.util.ArrayList;
@@ -187,7 +188,7 @@ public record TaskMap<T, R>(
           .via(chunks())
           .watchTermination(
               (unused, terminated) -> {
-                Background.fromAkka(terminated).whenComplete((done, failure) -> close());
+                Futures.always(Background.fromAkka(terminated), this::close);
                 return unused;
               })
           .addAttributes(BLOCKING)

@@ -6,6 +6,7 @@ import akka.actor.typed.ExtensionId;
 import akka.remote.artery.tcp.SSLEngineProvider;
 import io.rankmesh.MeshException;
 import io.rankmesh.internal.compute.graph.GraphCodec;
+import io.rankmesh.internal.concurrent.Threads;
 import io.rankmesh.internal.launch.SslEngines;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.os.PortRange;
@@ -237,14 +238,13 @@ public final class Connections implements Extension {
    * thread would keep the driver's classes from being unloaded.
    */
   void start(String name, Runnable task) {
-    MeshProps.executor(system)
-        .execute(
-            () -> {
-              Thread thread = new Thread(null, task, "mesh-data: " + name, 0, false);
-              thread.setContextClassLoader(system.dynamicAccess().classLoader());
-              thread.setDaemon(true);
-              thread.start();
-            });
+    MeshProps.executor(system).execute(() -> Threads.startWhenPossible(() -> startNow(name, task)));
+  }
+
+  private void startNow(String name, Runnable task) {
+    Thread thread = Threads.daemon("mesh-data: " + name, task);
+    thread.setContextClassLoader(system.dynamicAccess().classLoader());
+    thread.start();
   }
 
   /** Returns the directory in which connections create their {@link SharedSlots}. */

@@ -1,0 +1,84 @@
+package io.rankmesh.internal.os;
+
+import io.rankmesh.internal.concurrent.Background;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Starts processes and waits for them. The JDK's methods throw an error if the system has no thread
+ * left, take a zombie for alive, and need the common ForkJoinPool.
+ */
+public final class Processes {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  private Processes() {}
+
+  /**
+   * Starts a process.
+   *
+   * @throws IOException also if the JDK gets no thread to wait for it. The process then runs.
+   */
+  public static Process start(ProcessBuilder builder) throws IOException {
+    try {
+      return builder.start();
+    } catch (OutOfMemoryError noThread) {
+      throw new IOException(noThread.getMessage(), noThread);
+    }
+  }
+
+  /** Returns false once a process has exited, even if nobody has reaped it. */
+  public static boolean isRunning(ProcessHandle process) {
+    return process.isAlive() && !ProcessState.isZombie(process.pid());
+  }
+
+  /** Returns the id and the start time of a process, which a later one does not share. */
+  static String identityOf(ProcessHandle process) {
+    return process.pid() + " " + ProcessState.field(process.pid(), ProcessState.START);
+  }
+
+  /** Returns whether a result of {@link #identityOf} is that of another running process. */
+  static boolean isOtherRunning(String identity) {
+    return identity.matches("\\d{1,18} \\d*")
+        && ProcessHandle.of(Long.parseLong(identity.substring(0, identity.indexOf(' '))))
+            .filter(process -> !process.equals(ProcessHandle.current()) && isRunning(process))
+            .filter(process -> identityOf(process).equals(identity))
+            .isPresent();
+  }
+
+  /** Completes with the exit code, on a thread of its own. Never fails. */
+  public static CompletableFuture<Integer> exitOf(Process process) {
+    return CompletableFuture.supplyAsync(() -> await(process), Background.OWN_THREAD);
+  }
+
+  /** Completes when a process exits. Polls, because the process need not be a child of this JVM. */
+  public static CompletableFuture<Void> exitOf(ProcessHandle process) {
+    CompletableFuture<Void> exited = new CompletableFuture<>();
+    poll(process, exited);
+    return exited;
+  }
+
+  private static void poll(ProcessHandle process, CompletableFuture<Void> exited) {
+    if (isRunning(process)) {
+      Background.after(POLL_INTERVAL).execute(() -> poll(process, exited));
+    } else {
+      exited.complete(null);
+    }
+  }
+
+  /** Blocks until the process has exited, even if interrupted, and returns the exit code. */
+  public static int await(Process process) {
+    boolean isInterrupted = false;
+    while (process.isAlive()) {
+      try {
+        process.waitFor();
+      } catch (InterruptedException e) {
+        isInterrupted = true;
+      }
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+    return process.exitValue();
+  }
+}

@@ -1,0 +1,73 @@
+package io.rankmesh.internal.shell;
+
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toMap;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The options that reach every JVM through its environment. {@code bin/mesh} applies the same rules
+ * to the JVMs that it starts.
+ */
+public final class JvmOptions {
+  private static final List<String> VARIABLES =
+      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+
+  /** An option for a debugger, JMX, a recording or another agent. Parts of it may be quoted. */
+  private static final Pattern AGENT =
+      Pattern.compile(
+          "(?<!\\S)(?=[\"']?-(javaagent:|agentlib:|agentpath:|Xrun|Dcom\\.sun\\.management\\."
+              + "|XX:StartFlightRecording|XX:\\+ManagementServer))"
+              + "(\"[^\"]*\"|'[^']*'|[^\\s\"']+)+");
+
+  private static final Pattern FILE = Pattern.compile("(?<!\\S)(?:@|-XX:VMOptionsFile=)(\\S+)");
+
+  private JvmOptions() {}
+
+  /** Returns the options of a JVM that gets these variables in addition to those of this one. */
+  public static String in(Map<String, String> variables) {
+    return VARIABLES.stream()
+        .map(name -> variables.getOrDefault(name, System.getenv().getOrDefault(name, "")))
+        .map(JvmOptions::withContentOfFiles)
+        .collect(joining(" "));
+  }
+
+  /**
+   * Returns the variables with JVM options, without the agents. An agent observes one JVM, and
+   * often listens at a fixed port.
+   *
+   * @param variables the environment that a JVM would inherit
+   */
+  public static Map<String, String> withoutAgents(Map<String, String> variables) {
+    return variables.entrySet().stream()
+        .filter(variable -> VARIABLES.contains(variable.getKey()))
+        .collect(toMap(Map.Entry::getKey, variable -> withoutAgents(variable.getValue())));
+  }
+
+  private static String withoutAgents(String options) {
+    Matcher agents = AGENT.matcher(withContentOfFiles(options));
+    return agents.find() ? agents.replaceAll("") : options;
+  }
+
+  private static String withContentOfFiles(String options) {
+    return FILE.matcher(options).replaceAll(file -> Matcher.quoteReplacement(content(file)));
+  }
+
+  private static String content(MatchResult file) {
+    try {
+      return new String(Files.readAllBytes(Path.of(file.group(1))), NativeText.OF_PROCESSES)
+          .replaceAll("(?m)(^|\\s)#.*", "")
+          .replace('\n', ' ');
+    } catch (IOException | InvalidPathException reportedByTheJvm) {
+      return file.group();
+    }
+  }
+}
