@@ -28,7 +28,7 @@ spec:
       initContainers:
         - name: await-mesh
           image: rankmesh
-          command: [sh, -c, "until curl -fsS -m 5 -H Host:localhost http://mesh-system:8080/ready; do sleep 2; done"]
+          command: [sh, -c, "until curl -fsS --noproxy '*' -m 5 -H Host:localhost http://mesh-system:8080/ready; do sleep 2; done"]
           securityContext: &restricted
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
