@@ -9,11 +9,21 @@ permissions:
   contents: read
 
 jobs:
+  list:
+    runs-on: ubuntu-latest
+    outputs:
+      steps: ${{ steps.list.outputs.steps }}
+    steps:
+      - uses: actions/checkout@v5
+      - id: list
+        run: echo "steps=$(.ci/nightly --list | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+
   nightly:
+    needs: list
     strategy:
       fail-fast: false
       matrix:
-        step: [variants, chaos, operations, pekko, cores, coverage_on_jdk_25]
+        step: ${{ fromJSON(needs.list.outputs.steps) }}
     runs-on: ubuntu-latest
     timeout-minutes: 120
     container: # as in ci.yml
