@@ -12,9 +12,9 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ClusterEvent;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
-import com.typesafe.config.Config;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.WorldId;
@@ -257,24 +257,20 @@ class AttachTest {
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {"mesh.protocol = 99", "mesh.messages = other"})
   @DisplayName(
-      "SY-7: an application with another protocol is refused, and the error has both versions")
-  void refusesAnotherProtocol() {
+      "SY-7: an application of another version is refused, and the error has both versions")
+  void refusesAnotherVersion(String difference) {
     ActorSystem<Void> client =
-        outside.client("remote", "mesh.release = 9.9.0", "mesh.protocol = 99");
-    Config own = local.system().settings().config();
+        outside.client(
+            "remote", "mesh.release = 9.9.0-SNAPSHOT", "mesh.commit = abc123", difference);
+    MeshVersion own = MeshVersion.of(local.system().settings().config());
 
     assertThatThrownBy(() -> attach(client))
         .isInstanceOf(MeshException.class)
-        .hasMessage(
-            "%s has mesh %s (protocol %s), which can't work with mesh 9.9.0 (protocol 99) here;"
-                    .formatted(
-                        local.mesh().address(),
-                        own.getString("mesh.release"),
-                        own.getInt("mesh.protocol"))
-                + " install mesh "
-                + own.getString("mesh.release"));
+        .hasMessageContainingAll(
+            local.mesh().address() + " has " + own, "9.9.0-SNAPSHOT of commit abc123");
   }
 
   /** Closes each connection until the server is closed. */

@@ -29,6 +29,9 @@ import org.junit.jupiter.api.Test;
 class ProtocolTest {
   private static final Path FILE = Path.of("src/test/resources/protocol.txt");
 
+  private static final Path REFERENCE =
+      Path.of("../mesh-cluster/src/main/resources/reference.conf");
+
   /** The test classes of other modules, once they are packaged. */
   private static final String TEST_JAR = "-tests.jar";
 
@@ -40,17 +43,25 @@ class ProtocolTest {
     now.add("PROTOCOL " + ConfigFactory.defaultReference().getInt("mesh.protocol"));
     if ("renew".equals(System.getProperty("protocol"))) {
       Files.write(FILE, now);
+      String setting = "  messages = \"" + checksum(now) + '"';
+      Files.writeString(
+          REFERENCE, Files.readString(REFERENCE).replaceFirst("(?m)^  messages = .*", setting));
     }
 
     assertThat(changes(new TreeSet<>(Files.readAllLines(FILE)), now))
         .as(
             """
             The messages between nodes have changed as below. CONTRIBUTING.md says when that requires a new
-            mesh.protocol. Run this command, and commit protocol.txt:
+            mesh.protocol. Run this command, and commit its changes:
 
             mvn test -pl integration-tests -am -Dtest=ProtocolTest -Dsurefire.failIfNoSpecifiedTests=false -Dprotocol=renew
             """)
         .isEmpty();
+    assertThat(REFERENCE).content().contains("messages = \"" + checksum(now) + '"');
+  }
+
+  private static String checksum(Set<String> shapes) {
+    return "%08x".formatted(String.join("\n", shapes).hashCode());
   }
 
   /** Returns the removed and the added lines, as in a diff. */

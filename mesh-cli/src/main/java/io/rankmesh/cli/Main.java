@@ -1,5 +1,6 @@
 package io.rankmesh.cli;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.cli.application.ApplicationLoader;
 import io.rankmesh.cli.inspect.LinksCommand;
@@ -213,9 +214,14 @@ public final class Main extends RootCommand {
   static final class Versions implements IVersionProvider {
     @Override
     public String[] getVersion() {
-      int protocol = ConfigFactory.defaultReference().getInt("mesh.protocol");
+      Config build = ConfigFactory.defaultReference().getConfig("mesh");
       return new String[] {
-        "mesh %s (protocol %s)".formatted(release(), protocol),
+        "mesh %s of commit %s (protocol %s, messages %s)"
+            .formatted(
+                release(),
+                build.getString("commit"),
+                build.getInt("protocol"),
+                build.getString("messages")),
         "akka " + akka.Version.current(),
         "java " + Runtime.version()
       };

@@ -55,7 +55,10 @@ class MainTest {
     assertThat(Main.run(arguments.split(" "))).isZero();
     assertThat(text(out).lines())
         .satisfiesExactly(
-            line -> assertThat(line).matches("mesh \\d+\\.\\d+\\.\\d+.* \\(protocol \\d+\\)"),
+            line ->
+                assertThat(line)
+                    .matches(
+                        "mesh \\d+\\.\\d+\\.\\d+\\S* of commit [\\w.-]+ \\(protocol \\d+, messages \\w+\\)"),
             line -> assertThat(line).isEqualTo("akka " + akka.Version.current()),
             line -> assertThat(line).isEqualTo("java " + Runtime.version()));
     assertThat(text(err)).isEmpty();

@@ -3,6 +3,7 @@ package io.rankmesh.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.it.RunningMesh;
 import io.rankmesh.it.program.Installation;
 import io.rankmesh.it.program.Program;
@@ -24,8 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OtherProtocolIT {
   private static final Installation OTHER =
       Installation.current().with("mesh.release=9.9.0", "mesh.protocol=99");
-  private static final String RELEASE = ConfigFactory.defaultReference().getString("mesh.release");
-
   @AutoClose private static RunningMesh mesh;
 
   @TempDir private Path directory;
@@ -37,9 +36,10 @@ class OtherProtocolIT {
   }
 
   private static String refusal(String seed) {
-    int protocol = ConfigFactory.defaultReference().getInt("mesh.protocol");
-    return "%s has mesh %s (protocol %s), which can't work with mesh 9.9.0 (protocol 99) here; install mesh %s"
-        .formatted(seed, RELEASE, protocol, RELEASE);
+    MeshVersion own = MeshVersion.of(ConfigFactory.defaultReference());
+    String name = own.toString().replaceFirst(" \\(.*", "");
+    return "%s has %s, which can't work with mesh 9.9.0 (protocol 99) here; install %s"
+        .formatted(seed, own, name);
   }
 
   @ParameterizedTest

@@ -6,6 +6,7 @@ import akka.cluster.JoinConfigCompatChecker;
 import akka.cluster.Valid$;
 import com.typesafe.config.Config;
 import java.util.List;
+import java.util.stream.Stream;
 import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -23,15 +24,15 @@ public final class ProtocolCheck extends JoinConfigCompatChecker {
   @Override
   public Seq<String> requiredKeys() {
     return CollectionConverters.asScala(
-            List.of(MeshVersion.PROTOCOL, MeshVersion.RELEASE, SHARDING))
+            Stream.concat(MeshVersion.KEYS.stream(), Stream.of(SHARDING)).toList())
         .toSeq();
   }
 
   @Override
   public ConfigValidation check(Config other, Config own) {
     MeshVersion mine = MeshVersion.of(own);
-    MeshVersion theirs = other.hasPath(MeshVersion.PROTOCOL) ? MeshVersion.of(other) : mine;
-    return theirs.protocol() == mine.protocol()
+    MeshVersion theirs = other.hasPath("mesh.protocol") ? MeshVersion.of(other) : mine;
+    return theirs.worksWith(mine)
         ? Valid$.MODULE$
         : new Invalid(
             CollectionConverters.asScala(List.of(theirs + " can't work with " + mine)).toSeq());

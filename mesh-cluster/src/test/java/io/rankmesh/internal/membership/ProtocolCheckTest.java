@@ -31,6 +31,17 @@ class ProtocolCheckTest {
   }
 
   @Test
+  @DisplayName("SY-7: other messages are refused only if one of the two is a snapshot")
+  void refusesASnapshotWithOtherMessages() {
+    Config changed = ConfigFactory.parseString("mesh { messages = other, commit = abc123 }");
+
+    assertThat(check(changed.withFallback(config("0.4.0", 2)))).isEqualTo("Valid");
+    assertThat(check(config("0.4.0-SNAPSHOT", 2))).isEqualTo("Valid");
+    assertThat(check(changed.withFallback(config("0.4.0-SNAPSHOT", 2))))
+        .contains("0.4.0-SNAPSHOT of commit abc123", "0.3.0");
+  }
+
+  @Test
   @DisplayName("SY-7: another protocol is refused, and the reason has both versions")
   void refusesAnotherProtocol() {
     assertThat(check(config("0.2.0", 1)))
