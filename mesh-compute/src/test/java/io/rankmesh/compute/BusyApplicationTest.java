@@ -18,10 +18,14 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The application occupies threads until the end of each test (SY-12). */
 @MeshTest(hosts = 2)
@@ -86,27 +90,34 @@ class BusyApplicationTest {
         () -> get(member.deliver("ping").handle((done, failure) -> failure == null)));
   }
 
-  @Test
-  void theMeshWorksWhileAReturnHandlerBlocks(TestMesh mesh) {
-    World world = mesh.world(WorldSpec.named("spread").withShape("host=2,slot=1"));
+  static Stream<Consumer<ActorMesh<String>>> sends() {
+    return Stream.of(
+        actors -> actors.cast("ping"),
+        actors -> actors.deliver("ping"),
+        actors -> actors.scatter(index -> "ping"),
+        actors -> actors.deliverEach(index -> "ping"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("sends")
+  void theMeshWorksWhileAReturnHandlerBlocks(Consumer<ActorMesh<String>> send, TestMesh mesh) {
+    World world = mesh.world("host=2,slot=1");
     // On the sender's own node, the cast itself would call the handler.
     int remote =
         IntStream.of(0, 1)
             .filter(rank -> !world.procs().get(rank).node().equals(mesh.mesh().address()))
             .findFirst()
             .orElseThrow();
-    world
-        .actors("missing", String.class)
-        .at(remote)
-        .withReturnHandler(returned -> block())
-        .cast("ping");
+    send.accept(
+        world.actors("missing", String.class).at(remote).withReturnHandler(returned -> block()));
     awaitBlocked(1);
 
     works(mesh, world);
   }
 
   private static void works(TestMesh mesh, World world) {
-    World program = get(mesh.mesh().createWorld(WorldSpec.named("short").withProgram("true")));
+    World program =
+        get(mesh.mesh().createWorld(WorldSpec.named("short-" + world.id()).withProgram("true")));
     assertThat(get(program.exits()).values()).allMatch(ProcExit::isClean);
     assertThat(get(Compute.on(world).run(rank -> rank.allReduce(1, Op.SUM))).values())
         .containsOnly(2);

@@ -36,6 +36,7 @@ import java.util.Map;
  * @param controlPlaneTimeout how long to wait for the control plane
  * @param toleratedOutage how long hosts keep their ranks without a control plane
  * @param retryInterval interval at which unanswered requests to the control plane are retried
+ * @param pollTimeout time after which the request for the result of a job or task is repeated
  * @param maxRestarts maximum number of restarts of a lost rank or failed member within {@code
  *     restartWindow}
  * @param restartWindow period in which restarts are counted
@@ -66,6 +67,7 @@ public record ClientSettings(
     Duration controlPlaneTimeout,
     Duration toleratedOutage,
     Duration retryInterval,
+    Duration pollTimeout,
     int maxRestarts,
     Duration restartWindow,
     Labels labels,
@@ -119,6 +121,7 @@ public record ClientSettings(
         in.positiveDurationOrAuto("control-plane-timeout", derivedControlPlaneTimeout(root)),
         Settings.at(root, "mesh").positiveDuration("tolerated-outage"),
         in.positiveDuration("advanced.retry-interval"),
+        in.positiveDuration("advanced.poll-timeout"),
         in.integer("max-restarts", 1, 1_000_000),
         in.positiveDuration("restart-window"),
         labels(in),

@@ -55,10 +55,7 @@ import java.util.concurrent.CompletableFuture;
  * JobState} decides whether the job succeeds, fails or tries again.
  */
 public final class Job {
-  /**
-   * The timeout of a request to a {@link JobMember}. The job repeats a request for an outcome or a
-   * checkpoint that times out, so the function has no time limit.
-   */
+  /** The timeout of a request for the status or the abort of a {@link JobMember}. */
   private static final Duration ASK_TIMEOUT = Duration.ofMinutes(10);
 
   /**
@@ -276,7 +273,7 @@ public final class Job {
     require(
         some
             .ask(Outcome.class, replyTo -> new JobMember.Run(table, replyTo))
-            .withTimeout(ASK_TIMEOUT)
+            .withTimeout(world.settings().pollTimeout())
             .stream((index, reply) -> self.tell(new Replied(attempt, firstIndex + index, reply))));
   }
 
@@ -319,7 +316,7 @@ public final class Job {
             all
                 .at(0)
                 .ask(AtCheckpoint.class, replyTo -> new JobMember.AwaitCheckpoint(known, replyTo))
-                .withTimeout(ASK_TIMEOUT)
+                .withTimeout(world.settings().pollTimeout())
                 .stream((index, reply) -> self.tell(new Checkpointed(attempt, reply))));
   }
 

@@ -57,12 +57,6 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
   private static final Logger LOG = LoggerFactory.getLogger(TaskFarm.class);
   private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(100);
 
-  /**
-   * The timeout of a request to a {@link TaskWorker}. The request is then repeated, so a task has
-   * no time limit.
-   */
-  private static final Duration POLL = Duration.ofMinutes(10);
-
   private final Inlet<Task> in = Inlet.create("TaskFarm.in");
   private final Outlet<Task> out = Outlet.create("TaskFarm.out");
   private final FlowShape<Task, Task> shape = FlowShape.of(in, out);
@@ -291,7 +285,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
               .ask(
                   Report.class,
                   replyTo -> new TaskWorker.Run(number, items, request.indices(), replyTo))
-              .withTimeout(POLL)
+              .withTimeout(ranks.unwrap(WorldClient.class).settings().pollTimeout())
               .gather(),
           (gathered, unsent) -> {
             if (unsent.isPresent()) {

@@ -242,6 +242,28 @@ class TakeoverTest {
   }
 
   @Test
+  @DisplayName("SY-3, SA-19: ranks that have not rejoined are kept while their host is unreachable")
+  void ranksOfAnUnreachableHostAreNotGivenUp() {
+    Scene respawns = new Scene();
+    respawns.poolHosts("p", "q");
+    respawns.create(respawning(TRAIN, 4, 2));
+    respawns.join(TRAIN, 4);
+    respawns.movesControlPlane();
+    respawns.poolHosts("p", "q");
+    respawns.join(TRAIN, 2);
+    respawns.unreachable("q");
+    respawns.takeoverTimesOut();
+    WorldSnapshot before = respawns.snapshot(TRAIN);
+
+    respawns.rejoinIsDue(TRAIN);
+
+    assertThat(respawns.snapshot(TRAIN).procs()).isEqualTo(before.procs());
+    respawns.reachable("q");
+    respawns.join(TRAIN, 4);
+    assertThat(respawns.status(TRAIN)).isEqualTo(new WorldStatus.Live());
+  }
+
+  @Test
   @DisplayName("SA-19: a stop continues after a takeover, with new requests to hosts and procs")
   void aStopContinues() {
     scene.join(TRAIN, 4);
