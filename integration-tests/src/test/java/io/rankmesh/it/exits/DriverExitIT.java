@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.it.deployment.ConsumerProject;
 import io.rankmesh.it.program.Program;
+import io.rankmesh.it.program.Signal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -47,6 +48,18 @@ class DriverExitIT {
           .startsWith("pid " + run.pid() + ", good day")
           .endsWith("w[0] | line " + ExitingProgram.LINES);
       assertThat(run.left()).isEmpty();
+    }
+  }
+
+  @Test
+  void printsNoExceptionOfTheJobThatItStops() {
+    try (Program run = run("compute")) {
+      run.stdout().awaitLine("computing");
+
+      run.send(Signal.TERM);
+
+      assertThat(run.awaitExit()).isEqualTo(Signal.TERM.exitCode());
+      assertThat(run.stderr().text()).doesNotContain("Exception");
     }
   }
 

@@ -23,6 +23,15 @@ public final class ExitingProgram {
       Runtime.getRuntime().addShutdownHook(new Thread(new Semaphore(0)::acquireUninterruptibly));
       Thread.currentThread().join();
     }
+    if (args[0].equals("compute")) {
+      Compute.on(Mesh.connect().createWorld(WorldSpec.named("w")).join())
+          .execute(
+              rank -> {
+                System.out.println("computing");
+                new Semaphore(0).acquire();
+              })
+          .join();
+    }
     ClassLoader.getSystemClassLoader().loadClass(ExitingProgram.class.getName());
     System.setProperty("own.greeting", System.getProperty("greeting", ""));
     System.out.println(

@@ -117,6 +117,9 @@ public final class Driver implements Workload {
     try {
       application.callMain(arguments);
     } catch (Throwable e) {
+      if (isExiting) {
+        return; // the stop of the worlds has failed a call, which a plain JVM would just abandon
+      }
       code = code == ExitCode.OK ? ExitCode.SOFTWARE : code; // unless a signal is ending the JVM
       if (isHeapFull(e) || isHeapFull(e.getCause())) {
         onOutOfMemory();
