@@ -3,13 +3,18 @@ package io.rankmesh.internal.subprocess;
 import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.internal.os.Processes;
+import io.rankmesh.internal.time.AwakeClock;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Ensures that no child outlives this JVM or its lease (docs/adr/0010). A small shell process,
@@ -30,6 +35,8 @@ final class ChildGuard implements AutoCloseable {
    */
   private static final Duration MIN_LIFE = Duration.ofSeconds(1);
 
+  private static final Logger LOG = LoggerFactory.getLogger(ChildGuard.class);
+
   private final String marks = UUID.randomUUID() + ".";
   private final Supplier<Duration> lease;
   private final Duration minLife;
@@ -38,7 +45,9 @@ final class ChildGuard implements AutoCloseable {
   /** The children by their {@link OrphanReaper#MARK}; empty while a child is being forked. */
   private final Map<String, Optional<ProcessHandle>> children = new HashMap<>();
 
+  private final List<GuardProcess> replaced = new ArrayList<>();
   private Optional<GuardProcess> guard = Optional.empty();
+  private boolean hasWarned;
   private long launches;
   private boolean expired;
   private boolean closed;
@@ -108,7 +117,12 @@ final class ChildGuard implements AutoCloseable {
         start();
       }
     } catch (IOException e) {
-      // The previous deadline stays in force. watch() retries and reports the failure.
+      if (!hasWarned) {
+        hasWarned = true;
+        LOG.warn(
+            "this host can't start the guard of its processes ({}); if that lasts, ranks with a lease are killed at its last deadline",
+            e.getMessage());
+      }
     }
   }
 
@@ -139,21 +153,38 @@ final class ChildGuard implements AutoCloseable {
   }
 
   /**
-   * Switches to another guard. If the old one was killed, also kills its watchdog, which has
-   * enforced the deadline until now.
+   * Switches to another guard. If the old one has died, its watchdog has enforced the deadline
+   * until now. It is killed once a guard has lasted, which one does not while it can't start a
+   * watchdog.
    */
   private void replaceBy(Optional<GuardProcess> next) {
     expired = hasExpired();
-    guard.ifPresent(
-        old ->
-            Processes.exitOf(old.process())
-                .thenAccept(
-                    code -> {
-                      if (code != 0) {
-                        orphans.end(old.mark());
-                      }
-                    }));
+    guard.ifPresent(replaced::add);
     guard = next;
+    if (next.isEmpty()) {
+      endWatchdogs();
+    } else if (!replaced.isEmpty()) {
+      AwakeClock.after(MIN_LIFE).thenRun(() -> onLasted(next));
+    }
+  }
+
+  private synchronized void onLasted(Optional<GuardProcess> started) {
+    if (guard.equals(started) && (closed || isRunning())) {
+      endWatchdogs();
+    }
+  }
+
+  private void endWatchdogs() {
+    for (GuardProcess old : replaced) {
+      Processes.exitOf(old.process())
+          .thenAccept(
+              code -> {
+                if (code != 0) {
+                  orphans.end(old.mark());
+                }
+              });
+    }
+    replaced.clear();
   }
 
   private void onExit(Duration life) {

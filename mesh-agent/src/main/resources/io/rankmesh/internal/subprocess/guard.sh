@@ -11,6 +11,8 @@
 # RANKMESH_LAUNCH starts with $MESH_GUARD, and the descendants of all these. Other users choose the
 # names of their processes, so only numbers and dates are taken from /proc or, without it, from ps.
 #
+# A shell exits when it can't fork, at the limit of processes. The watchdog then still kills on time.
+#
 # shellcheck shell=sh disable=SC2046,SC2086 # lists are split on purpose, and globbing is off
 
 trap '' HUP INT PIPE QUIT TERM TSTP
@@ -58,8 +60,8 @@ freeze_more() {
   done
 }
 
-# Freezes all processes before it kills any, so that none can fork or lose its parent unnoticed.
-kill_all() {
+# Sets frozen to the children and their process groups.
+find_children() {
   frozen=''
   for child in $children; do
     pid=${child%%:*}
@@ -69,6 +71,12 @@ kill_all() {
       frozen="$frozen $pid -$pid"
     fi
   done
+}
+
+# Freezes all processes before it kills any, so that none can fork or lose its parent unnoticed.
+kill_all() {
+  find_children
+  trap 'kill -s KILL -- $frozen' EXIT
   kill -s STOP -- $frozen
   for _ in 1 2 3 4 5 6 7 8 9 10; do
     more=$(freeze_more)
@@ -76,6 +84,7 @@ kill_all() {
     frozen=$frozen$more
   done
   kill -s KILL -- $frozen
+  trap - EXIT
 }
 
 # Sets now to the time in hundredths of a second: since the boot, or else since 1970, rounded up.
@@ -92,7 +101,8 @@ read_clock() {
 # it. It reads the clock at least every 2 seconds, because sleep does not count a system suspend.
 await_deadline() {
   inherited=$!
-  trap '[ "$!" = "$inherited" ] || { kill -KILL "$!"; wait "$!"; }; exit' ALRM
+  trap 'trap - EXIT; [ "$!" = "$inherited" ] || { kill -KILL "$!"; wait "$!"; }; exit' ALRM
+  trap spin_until_deadline EXIT
   while read_clock && [ "$now" -lt "$deadline" ]; do
     ticks=$((deadline - now > 200 ? 200 : deadline - now))
     sleep "$((ticks / 100)).$((ticks / 10 % 10))$((ticks % 10))" &
@@ -100,6 +110,17 @@ await_deadline() {
   done
   trap '' ALRM
   echo expired
+  kill_all
+}
+
+# Waits without the process that sleep needs. The next guard ends this when it can start.
+spin_until_deadline() {
+  trap exit ALRM
+  while read_clock && [ "$now" -lt "$deadline" ]; do :; done
+  trap '' ALRM
+  echo expired
+  find_children
+  kill -s KILL -- $frozen
   kill_all
 }
 
@@ -119,7 +140,11 @@ arm() {
 while arm; read -r what value; do
   case $what in
     +) look_up "$value" || began=''; children="$children $value:$began" ;;
-    -) children=$(for child in $children; do [ "${child%%:*}" = "$value" ] || echo "$child"; done) ;;
+    -)
+      others=''
+      for child in $children; do [ "${child%%:*}" = "$value" ] || others="$others $child"; done
+      children=$others
+      ;;
     @) deadline=$value ;;
     exit) break ;;
   esac

@@ -69,6 +69,34 @@ class ChildGuardTest {
     family.forEach(Processes::awaitEnd);
   }
 
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  @DisplayName("HA-16, HA-38: a guard at the limit of processes still kills at its deadline")
+  void expiresWithoutFurtherProcesses() throws Exception {
+    assumeTrue(PrivateDirectory.user().equals("root"), "only root can run as an unused user");
+    long user = 4_000_000 + ProcessHandle.current().pid();
+    List<String> asUser = List.of("setpriv", "--reuid=" + user, "prlimit", "--nproc=3", "sh", "-c");
+    Process child = start(asUser, "echo started; exec sleep 600");
+    child.inputReader().readLine();
+    Process guard = start(asUser, script());
+    long ticks =
+        Long.parseLong(Files.readString(Path.of("/proc/uptime")).split("[. ]", 2)[0]) * 100;
+
+    // The third process is the watchdog, which can start neither its sleep nor its search.
+    guard.outputWriter().append("+ " + child.pid() + "\n@ " + (ticks + 150) + "\n").flush();
+
+    Processes.awaitEnd(child.toHandle());
+  }
+
+  private Process start(List<String> shell, String script) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(shell));
+    builder.command().add(script);
+    builder.environment().put("MESH_GUARD", "none");
+    Process process = builder.start();
+    sleepers.add(process.toHandle());
+    return process;
+  }
+
   /**
    * Serves as a host: starts children that do not watch their host, prints their IDs, and waits.
    */
