@@ -12,6 +12,8 @@ fail() {
   exit 1
 }
 
+trap 'fail "a signal has arrived before the program has started"' USR1 USR2
+
 # Prints the address at which the other nodes reach this one. On Debian, a machine's own name resolves to loopback, so
 # this falls back to the route to another node.
 address() {

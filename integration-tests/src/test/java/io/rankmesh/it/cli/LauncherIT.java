@@ -285,7 +285,9 @@ class LauncherIT {
     Sandbox sandbox = Sandbox.distribution(directory);
     sandbox.archived();
     sandbox.java(OPTIONS);
-    Path file = Files.writeString(directory.resolve("options"), "# site\n-Xrunjdwp:a\n-Dfile=1\n");
+    Path file =
+        Files.writeString(
+            directory.resolve("options"), "# site\n-Xrunjdwp:a\n-Dfile=\"1 #2\" # two\n");
     Map<String, String> site =
         Map.of(
             "JAVA_TOOL_OPTIONS",
@@ -295,7 +297,8 @@ class LauncherIT {
                 + file,
             "_JAVA_OPTIONS",
             "-XX:StartFlightRecording -ea \"-agentpath:/a b.so\" -XX:VMOptionsFile=" + file);
-    List<String> expected = List.of("-Xmx1g", "-Dmy-javaagent:a=b -Dfile=1", "-ea -Dfile=1");
+    List<String> expected =
+        List.of("-Xmx1g", "-Dmy-javaagent:a=b -Dfile=\"1 #2\"", "-ea -Dfile=\"1 #2\"");
 
     try (Program drain = sandbox.runWith(site, "host", "drain", "a:1")) {
       assertThat(drain.awaitExit()).isZero();

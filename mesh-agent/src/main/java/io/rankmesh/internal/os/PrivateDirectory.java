@@ -230,20 +230,20 @@ public final class PrivateDirectory {
    * The lock file names the process that holds it, which must have exited before another one can.
    */
   public static Optional<Lock> claim(Path directory) throws IOException {
-    return lock(directory, channel -> isFree(channel) && signIfAbandoned(channel));
-  }
-
-  private static boolean isFree(FileChannel channel) {
-    try {
-      return channel.tryLock() != null;
-    } catch (IOException noLocks) {
-      return true;
-    }
+    return lock(directory, PrivateDirectory::signIfAbandoned);
   }
 
   private static boolean signIfAbandoned(FileChannel channel) throws IOException {
+    boolean hasLocks = true;
+    try {
+      if (channel.tryLock() == null) {
+        return false;
+      }
+    } catch (IOException noLocks) {
+      hasLocks = false;
+    }
     String holder = new String(Channels.newInputStream(channel).readNBytes(100), US_ASCII);
-    if (Processes.isOtherRunning(holder)) {
+    if (Processes.isOtherRunning(holder) || (!hasLocks && Processes.isHidden(holder))) {
       return false;
     }
     try {

@@ -217,7 +217,7 @@ public record ProcessState(long pid, String command, char state, long ticks) {
         .orElse("waits");
   }
 
-  private static Optional<String> link(long pid, String file) {
+  static Optional<String> link(long pid, String file) {
     try {
       Path link = Path.of("/proc", Long.toString(pid), file);
       return Optional.of(Files.readSymbolicLink(link).toString());

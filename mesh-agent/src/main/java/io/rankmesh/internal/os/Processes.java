@@ -32,14 +32,26 @@ public final class Processes {
     return process.isAlive() && !ProcessState.isZombie(process.pid());
   }
 
-  /** Returns the id and the start time of a process, which a later one does not share. */
+  /** Returns the id, the start time and the namespace of a process, which no other one shares. */
   static String identityOf(ProcessHandle process) {
-    return process.pid() + " " + ProcessState.field(process.pid(), ProcessState.START);
+    return process.pid()
+        + " "
+        + ProcessState.field(process.pid(), ProcessState.START)
+        + namespace();
+  }
+
+  private static String namespace() {
+    return " " + ProcessState.link(ProcessHandle.current().pid(), "ns/pid").orElse("");
+  }
+
+  /** Returns whether a result of {@link #identityOf} is from another namespace of process ids. */
+  static boolean isHidden(String identity) {
+    return !identity.isEmpty() && !identity.endsWith(namespace());
   }
 
   /** Returns whether a result of {@link #identityOf} is that of another running process. */
   static boolean isOtherRunning(String identity) {
-    return identity.matches("\\d{1,18} \\d*")
+    return identity.matches("\\d{1,18} .*")
         && ProcessHandle.of(Long.parseLong(identity.substring(0, identity.indexOf(' '))))
             .filter(process -> !process.equals(ProcessHandle.current()) && isRunning(process))
             .filter(process -> identityOf(process).equals(identity))

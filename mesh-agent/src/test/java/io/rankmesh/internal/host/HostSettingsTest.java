@@ -50,7 +50,8 @@ class HostSettingsTest {
                     "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::update,0.01",
                     "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::crypt,0.01",
                     "-XX:+UseCountedLoopSafepoints",
-                    "-XX:LoopStripMiningIter=1000"),
+                    "-XX:LoopStripMiningIter=1000",
+                    "-Xlog:os+thread=off"),
                 Runtime.getRuntime().availableProcessors(),
                 Optional.empty(),
                 PortRange.DEFAULT));

@@ -24,6 +24,8 @@ class PrivateDirectoryTest {
       Files.writeString(directory.resolve("lock"), Processes.identityOf(holder.toHandle()));
 
       assertThat(PrivateDirectory.claim(directory)).isEmpty();
+      assertThat(Processes.isHidden(Processes.identityOf(holder.toHandle()))).isFalse();
+      assertThat(Processes.isHidden("17 4711 pid:[1]")).isTrue();
     } finally {
       Processes.await(holder.destroyForcibly());
     }

@@ -52,6 +52,9 @@ final class SourceFile {
         Runtime.version().feature() > OLDEST_JAVA && compileForOldestJava(javac, arguments)
             ? 0
             : javac.run(System.err, System.err, arguments);
+    if (exitCode != 0 && classes.toFile().getUsableSpace() == 0) {
+      throw new IOException(classes + ": No space left on device; set TMPDIR to another directory");
+    }
     if (exitCode != 0) {
       throw new IllegalArgumentException(
           file
