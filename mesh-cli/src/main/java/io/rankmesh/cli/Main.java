@@ -16,6 +16,7 @@ import io.rankmesh.cli.node.ShutdownCommand;
 import io.rankmesh.cli.node.SystemCommand;
 import io.rankmesh.cli.node.TlsCommand;
 import io.rankmesh.cli.options.Arguments;
+import io.rankmesh.cli.options.NodeOptions;
 import io.rankmesh.cli.output.StandardStream;
 import io.rankmesh.cli.run.DemoCommand;
 import io.rankmesh.cli.run.Driver;
@@ -162,7 +163,7 @@ public final class Main extends RootCommand {
 
   /** Returns the version of the mesh. */
   static String release() {
-    return ConfigFactory.defaultReference().getString("mesh.release");
+    return Versions.BUILD.getString("release");
   }
 
   private static String commands(Help help) {
@@ -212,16 +213,19 @@ public final class Main extends RootCommand {
 
   /** Provides the versions, one per line. */
   static final class Versions implements IVersionProvider {
+    /** Picocli asks for the versions at every start, so before a driver has set its properties. */
+    static final Config BUILD = NodeOptions.overReference(ConfigFactory.empty()).getConfig("mesh");
+
     @Override
     public String[] getVersion() {
-      Config build = ConfigFactory.defaultReference().getConfig("mesh");
+
       return new String[] {
         "mesh %s of commit %s (protocol %s, messages %s)"
             .formatted(
                 release(),
-                build.getString("commit"),
-                build.getInt("protocol"),
-                build.getString("messages")),
+                BUILD.getString("commit"),
+                BUILD.getInt("protocol"),
+                BUILD.getString("messages")),
         "akka " + akka.Version.current(),
         "java " + Runtime.version()
       };
