@@ -60,6 +60,8 @@ final class Site implements AutoCloseable {
     asRoot(
         """
         mkdir "$1" || exit 0
+        # By default, the whole machine would weigh as much as one thread of another test.
+        echo 10240 >"$1/cpu.shares" || echo 1000 >"$1/cpu.weight" || :
         echo 100000 >"$1/cpu.cfs_quota_us" || echo 100000 >"$1/cpu.max" || rmdir "$1"
         """,
         cgroup);
