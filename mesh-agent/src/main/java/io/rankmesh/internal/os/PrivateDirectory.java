@@ -249,7 +249,7 @@ public final class PrivateDirectory {
     try {
       channel.truncate(0).write(US_ASCII.encode(Processes.identityOf(ProcessHandle.current())));
     } catch (IOException diskIsFull) {
-      // The lock of the file system alone must do.
+      // The file then names no holder, so only its lock protects the directory.
     }
     return true;
   }

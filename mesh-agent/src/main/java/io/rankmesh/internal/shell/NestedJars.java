@@ -161,7 +161,7 @@ public final class NestedJars {
         deleteOldIfUnused(lock);
         lock.lock(0, Long.MAX_VALUE, true);
       } catch (IOException noLocks) {
-        // No other process gets a lock either, so none deletes a file.
+        // On a file system without locks, no process deletes unpacked files.
       }
     }
   }
