@@ -23,6 +23,7 @@ class OutputForwarderTest {
 
   private final Queue<String> taken = new ConcurrentLinkedQueue<>();
   private final CountDownLatch reads = new CountDownLatch(1);
+  private final CountDownLatch holdsLine = new CountDownLatch(1);
   private final Semaphore written = new Semaphore(0);
 
   @Test
@@ -40,8 +41,10 @@ class OutputForwarderTest {
   @Test
   void dropsLinesWhileTheSinkBlocksAndReportsTheirNumber() {
     OutputForwarder forwarder = new OutputForwarder(this::takeWhenRead, Duration.ZERO);
+    line(forwarder, 0);
+    Waiting.await(holdsLine);
     CompletableFuture<Void> writing =
-        CompletableFuture.runAsync(() -> IntStream.range(0, ALL).forEach(i -> line(forwarder, i)));
+        CompletableFuture.runAsync(() -> IntStream.range(1, ALL).forEach(i -> line(forwarder, i)));
 
     Waiting.get(writing); // the writer is not blocked
     Waiting.get(forwarder.flush());
@@ -73,6 +76,7 @@ class OutputForwarderTest {
   }
 
   private void takeWhenRead(Object proc, Stream stream, String text) {
+    holdsLine.countDown();
     Waiting.await(reads);
     taken.add(text);
     written.release();
