@@ -25,7 +25,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Jobs with a checkpoint timeout. {@code HangDetectorTest} has the decisions. */
-@MeshTest(settings = "mesh.tolerated-silence = 10m")
+@MeshTest(
+    settings = {
+      "mesh.tolerated-silence = 10m",
+      "akka.cluster.failure-detector.acceptable-heartbeat-pause = 15s" // above the longest timeout
+    })
 class HangingJobTest {
   /** For jobs that never make progress, so that it does not matter how soon it passes. */
   private static final Duration AT_ONCE = Duration.ofMillis(20);
