@@ -34,7 +34,7 @@ public final class ScheduleGenerator {
   private static final double TOLERATED = 0.4;
 
   /** A run has one tolerated disturbance more for each such time in which faults overlap. */
-  private static final double PER_TOLERATED = 2.5;
+  private static final double PER_TOLERATED = 5;
 
   /** The time in which a removed node restarts, joins, and its worlds recover. */
   private static final double RECOVERY = 2.5;
@@ -143,26 +143,20 @@ public final class ScheduleGenerator {
     solos.add(solo(time(OUTAGE), new Fault.FullDisk(systems())));
     solos.add(solo(time(OUTAGE), new Fault.Outage(systems())));
     solos.add(solo(time(TOLERATED), new Fault.Blackout()));
-    Stream.concat(preferredSolos().stream(), Stream.generate(this::anySolo))
-        .limit(Math.max(1, length.dividedBy(time(PER_TOLERATED))))
+    solos.add(solo(time(TOLERATED), ofTwoMachines(Fault.BrokenLink::new)));
+    solos.add(solo(time(TOLERATED), new Fault.PauseAll()));
+    solos.add(shorterSolo(new Fault.Split(side())));
+    Stream<Step> lossOfMajority =
+        isSingle()
+            ? Stream.of()
+            : Stream.of(solo(time(REMOVED, LONGEST), new Fault.Outage(twoSystems())));
+    Stream.concat(lossOfMajority, Stream.generate(this::anySolo))
+        .limit(length.dividedBy(time(PER_TOLERATED)))
         .forEachOrdered(solos::add);
     Collections.shuffle(solos, random);
     return solos;
   }
 
-  /** Returns the tolerated disturbances that every run has unless it is short. */
-  private List<Step> preferredSolos() {
-    List<Step> solos = new ArrayList<>();
-    solos.add(solo(time(TOLERATED), ofTwoMachines(Fault.BrokenLink::new)));
-    solos.add(solo(time(TOLERATED), new Fault.PauseAll()));
-    Collections.shuffle(solos, random);
-    if (!isSingle()) {
-      solos.add(solo(time(REMOVED, LONGEST), new Fault.Outage(twoSystems())));
-    }
-    return solos;
-  }
-
-  /** These stay below the limit, because the lab heals a partition one machine at a time. */
   private Step anySolo() {
     Fault fault =
         switch (random.nextInt(7)) {
@@ -173,6 +167,11 @@ public final class ScheduleGenerator {
           case 4 -> ofTwoMachines(Fault.OneWay::new);
           default -> new Fault.Split(side());
         };
+    return shorterSolo(fault);
+  }
+
+  /** Stays below the limit, because the lab heals a partition one machine at a time. */
+  private Step shorterSolo(Fault fault) {
     return solo(time(0.7 * TOLERATED, 0.9 * TOLERATED), fault);
   }
 

@@ -72,7 +72,7 @@ class ScheduleGeneratorTest {
   }
 
   @Test
-  void evenTheShortestRunHasABlackoutAnOutageAndFaultsOfTheStoreWithoutOtherFaults() {
+  void evenTheShortestRunHasEachToleratedKindOfFaultAlone() {
     for (int seed = 0; seed < 50; seed++) {
       for (Schedule schedule :
           List.of(
@@ -80,9 +80,12 @@ class ScheduleGeneratorTest {
               ScheduleGenerator.single(seed, Duration.ZERO, SILENCE, RANKS))) {
         assertThat(schedule.solos())
             .extracting(Step::fault)
-            .hasSize(5)
+            .hasSize(7)
+            .anyMatch(Fault.BrokenLink.class::isInstance)
+            .anyMatch(Fault.Split.class::isInstance)
             .contains(
                 new Fault.Blackout(),
+                new Fault.PauseAll(),
                 new Fault.Outage(schedule.systems()),
                 new Fault.LargeRecords(),
                 new Fault.FullDisk(schedule.systems()));
@@ -91,12 +94,10 @@ class ScheduleGeneratorTest {
   }
 
   @Test
-  void breaksALinkPausesAllMachinesAndKillsMostControlPlaneNodesWithoutOtherFaults() {
+  void killsMostControlPlaneNodesWithoutOtherFaults() {
     for (Schedule schedule : schedules()) {
       assertThat(schedule.solos())
           .extracting(Step::fault)
-          .contains(new Fault.PauseAll())
-          .anyMatch(Fault.BrokenLink.class::isInstance)
           .anyMatch(fault -> fault instanceof Fault.Outage && fault.hurts().size() == 2);
     }
   }

@@ -17,11 +17,11 @@ import org.junit.jupiter.params.provider.CsvSource;
  * process, and no process survives it. The input file is endless, so that no demo ends by itself.
  */
 @Tag("faults")
+@Tag("nightly") // varies DriverExitIT and ResumedJobIT
 class DemoFaultIT {
   @TempDir Path directory;
 
   @Test
-  @Tag("nightly")
   void namesARankThatIsKilled() throws Exception {
     try (Program demo = endless()) {
       demo.stderr().awaitLine("is live");
@@ -36,7 +36,6 @@ class DemoFaultIT {
   }
 
   @Test
-  @Tag("nightly")
   void endsAllProcessesWhenItIsTerminatedAsItStarts() throws Exception {
     try (Program demo = endless()) {
       demo.stderr().awaitLine("find this mesh");

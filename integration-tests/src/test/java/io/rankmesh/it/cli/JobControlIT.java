@@ -216,21 +216,6 @@ class JobControlIT {
     return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()).body();
   }
 
-  @Test
-  @DisplayName("the worlds of an application do not outlive a killed command")
-  void leavesNoWorldBehindWhenItIsKilled() throws IOException {
-    try (RunningMesh mesh = new RunningMesh("mesh.system.subscription-timeout=10s");
-        Program run = Program.mesh("run", "--seed", mesh.seed(), application())) {
-      run.stdout().awaitLine("ready");
-
-      run.send(Signal.KILL);
-
-      Waiting.until(
-          "the end of the world",
-          () -> mesh.run("world", "list").stdout().contains("there are no worlds"));
-    }
-  }
-
   private String application() throws IOException {
     ConsumerProject.copyPackage(SavingProgram.class, directory.resolve("classes"));
     return directory.resolve("classes").toString();

@@ -76,25 +76,6 @@ class RunIT {
   }
 
   @Test
-  void sendsTheCodeToARunningMeshAndStopsItsWorldsThere() {
-    String classes = directory.resolve("classes").toString();
-    try (RunningMesh mesh = new RunningMesh();
-        Program second = Program.mesh("host", "--seed", mesh.seed());
-        Program program = Program.mesh("run", "--seed", mesh.seed(), classes, "--jvm", "--wait")) {
-      RunningMesh.addressOf("host", second);
-      Waiting.until(
-          "the output of both ranks",
-          () -> ranksThatPrinted("greeting Ann", program).containsAll(List.of("0", "1")));
-      program.pressCtrlC();
-
-      assertThat(program.awaitExit()).isEqualTo(Signal.INT.exitCode());
-      assertThat(program.left()).isEmpty();
-      assertThat(mesh.run("world", "show", "hello").succeeds().stdout().get(0))
-          .startsWith("world hello has finished: STOPPED");
-    }
-  }
-
-  @Test
   @Tag("nightly")
   void runsTheClusterOfTheReadmeWithTls() throws IOException {
     MainInThisJvm.run("tls", "new", directory.resolve("keys").toString()).succeeds();

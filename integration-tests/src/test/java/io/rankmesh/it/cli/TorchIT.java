@@ -61,7 +61,6 @@ class TorchIT {
   }
 
   @Test
-  @Tag("nightly")
   @DisplayName("PyTorch detects torchrun, and all ranks see the count of a joint restart")
   void pyTorchSeesTheRestartCount() {
     String script =

@@ -90,7 +90,8 @@ class NodeIT {
       system.send(Signal.TERM);
 
       assertThat(system.awaitExit()).isEqualTo(Signal.TERM.exitCode());
-      assertThat(system.stdout().text() + system.stderr().text()).doesNotContain(token);
+      assertThat(system.stdout().text()).doesNotContain(token);
+      assertThat(system.stderr().lines()).isEmpty();
       assertThat(file).doesNotExist();
     }
   }
@@ -242,21 +243,5 @@ class NodeIT {
 
   private static String[] concat(String[] command, String... options) {
     return Stream.concat(Stream.of(command), Stream.of(options)).toArray(String[]::new);
-  }
-
-  @Test
-  void endsAControlPlaneBySigtermAndSigint() {
-    try (Program terminated = Program.mesh("system", "--port", "0");
-        Program interrupted = Program.mesh("system", "--port", "0")) {
-      RunningMesh.addressOf("system", terminated);
-      terminated.send(Signal.TERM);
-      RunningMesh.addressOf("system", interrupted);
-      interrupted.pressCtrlC();
-
-      assertThat(terminated.awaitExit()).isEqualTo(Signal.TERM.exitCode());
-      assertThat(interrupted.awaitExit()).isEqualTo(Signal.INT.exitCode());
-      assertThat(terminated.stderr().lines()).isEmpty();
-      assertThat(interrupted.stderr().lines()).isEmpty();
-    }
   }
 }

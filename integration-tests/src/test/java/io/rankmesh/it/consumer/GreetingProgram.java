@@ -50,10 +50,9 @@ public final class GreetingProgram {
   /**
    * Succeeds when both ranks have answered.
    *
-   * @param args {@code --jvm} runs each rank in its own JVM, {@code --fail} fails at the end,
-   *     {@code --wait} waits at the end until the program is interrupted
+   * @param args {@code --jvm} runs each rank in its own JVM, {@code --fail} fails at the end
    */
-  public static void main(String[] args) throws InterruptedException {
+  public static void main(String[] args) {
     try (Mesh mesh = Mesh.connect()) {
       WorldSpec spec = WorldSpec.named("hello").withShape("host=2,slot=1");
       World world =
@@ -64,9 +63,6 @@ public final class GreetingProgram {
       greetings.valuesOrThrow().values().forEach(greeting -> System.out.println(greeting.text()));
       if (List.of(args).contains("--fail")) {
         throw new IllegalStateException("fails as requested");
-      }
-      if (List.of(args).contains("--wait")) {
-        Thread.currentThread().join();
       }
     }
   }

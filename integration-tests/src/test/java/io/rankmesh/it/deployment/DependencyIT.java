@@ -66,7 +66,6 @@ class DependencyIT {
   @TempDir Path directory;
 
   @Test
-  @Tag("nightly")
   @DisplayName("an application keeps its logging and its Akka, even the oldest that is supported")
   void runsOnTheAkkaOfTheApplication() throws Exception {
     assertRunsOnAkka("2.6.21");
@@ -95,7 +94,6 @@ class DependencyIT {
   }
 
   @Test
-  @Tag("nightly")
   void runsOnPekko() throws Exception {
     assertRunsOnPekko("1.7.1", "2.13");
   }

@@ -47,7 +47,6 @@ class KubernetesIT {
   private final int offset = ReservedPorts.next() - Integer.parseInt(port);
 
   @Test
-  @Tag("nightly")
   @DisplayName("SY-8: nodes find each other by the labels of their pods")
   void findsThePodsWithTheseLabels() throws Exception {
     HttpsServer kubernetes = apiServer();

@@ -34,22 +34,16 @@ class LinkFaultsIT {
 
   @Test
   @DisplayName(
-      "RT-5: each message has one outcome when its receiver is killed and restarted at its "
-          + "address")
-  void aReceiverThatIsKilled() {
+      "RT-5: each message has one outcome when its sender pauses longer than the delivery timeout,"
+          + " and when its receiver is killed and restarted at its address")
+  void aSenderPausesAndAReceiverIsKilled() {
+    Trial.pause(trial.sender(), DELIVERY_TIMEOUT.plusSeconds(1));
+    trial.awaitFlow();
+
     trial.receiver().send(Signal.KILL);
     trial.awaitReturns();
     trial.restartReceiver();
 
     assertThat(trial.account().check().notDelivered()).isPositive();
-  }
-
-  @Test
-  @DisplayName(
-      "RT-5: each message has one outcome when its sender pauses longer than the delivery timeout")
-  void aSenderThatPauses() {
-    Trial.pause(trial.sender(), DELIVERY_TIMEOUT.plusSeconds(1));
-
-    trial.account().check();
   }
 }

@@ -72,7 +72,6 @@ class NetworkFaultsIT {
   }
 
   @Test
-  @Tag("nightly")
   @DisplayName("RT-5: each message has one outcome when every fifth packet is lost")
   void everyFifthPacketIsLost() {
     // TCP's backoff can stall a connection for minutes. This makes it fail within seconds instead.

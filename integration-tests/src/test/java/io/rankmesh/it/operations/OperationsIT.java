@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
  * the logs of the nodes stay in {@code target/operations}.
  */
 @Tag("faults")
-@Tag("nightly")
 class OperationsIT {
   private static final long SEED = Long.getLong("operations.seed", 1);
   private static final int ROUNDS = Integer.getInteger("operations.rounds", 4);
@@ -33,6 +32,7 @@ class OperationsIT {
   }
 
   @Test
+  @Tag("nightly")
   @DisplayName(
       "SA-26: planned changes converge while ranks, hosts, the control plane and"
           + " clients are killed; each message is delivered once or returned")
