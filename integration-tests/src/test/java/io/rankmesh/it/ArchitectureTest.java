@@ -295,6 +295,21 @@ class ArchitectureTest {
         .isEmpty();
   }
 
+  /** Elsewhere, the compiler checks what a reference is sent. */
+  @Test
+  void upcastsReferencesInFewPlaces() {
+    assertThat(MAIN.stream().flatMap(type -> type.getCodeUnitAccessesFromSelf().stream()))
+        .filteredOn(call -> call.getName().equals("unsafeUpcast"))
+        .map(call -> call.getOriginOwner().getSimpleName())
+        .containsOnly(
+            "MessageAdapters", // has an adapter for the type
+            "ProvisionalReply", // precedes a reply of any type
+            "HostAgent", // sends a local command to an actor of its own class
+            "ProcAgent", // likewise
+            "MailboxPort", // checks the class of each message
+            "TestProcAgent"); // returns an actor of the type that its caller has named
+  }
+
   @Test
   void takesNoClassOfTheProductForTheUsers() {
     assertThat(MAIN.that(not(resideInAnyPackage(packages("examples..", "testkit")))))

@@ -83,7 +83,7 @@ public final class HostAgent {
   private final ControlTransport transport;
   private final ChildTable table;
   private final OutputStore output;
-  private final ActorRef<ControlPlaneBatcher.Command> batcher;
+  private final ControlPlaneBatcher.Refs batcher;
   private final HostLifecycle lifecycle;
   private final ChildSupervisor children;
   private final HostStops stops;
@@ -102,7 +102,10 @@ public final class HostAgent {
   private boolean isChangingMesh;
 
   private HostAgent(
-      ActorContext<HostAgentCommand> context, Timers<HostAgentCommand> timers, HostSetup setup) {
+      ActorContext<HostAgentCommand> context,
+      ActorRef<HostMessage> self,
+      Timers<HostAgentCommand> timers,
+      HostSetup setup) {
     context.setLoggerName(HostAgent.class);
     this.context = context;
     this.setup = setup;
@@ -114,17 +117,15 @@ public final class HostAgent {
             setup.node(),
             setup.settings().output(),
             new OutputForwarder(setup.output(), setup.settings().outputTimeout()));
-    this.batcher =
-        context.spawn(
-            ControlPlaneBatcher.create(setup, context.getSelf()),
-            "control-plane-batcher",
-            MeshProps.AGENT);
+    this.batcher = ControlPlaneBatcher.spawn(context, setup);
     this.rejoins = new RejoinCoordinator(timers, setup.procSettings());
     this.ports = new RendezvousPorts(setup.node(), setup.settings().ports());
     this.lifecycle = new HostLifecycle(setup.node(), table);
     this.children =
-        new ChildSupervisor(context, timers, setup, table, lifecycle, output, batcher, rejoins);
-    this.stops = new HostStops(context, setup, table, lifecycle, children, output, batcher);
+        new ChildSupervisor(
+            context, self, timers, setup, table, lifecycle, output, batcher, rejoins);
+    this.stops =
+        new HostStops(context, setup, table, lifecycle, children, output, batcher.commands());
     ActorSystem<?> system = context.getSystem();
     this.stacks = new HostStacks(table, children, rejoins, system, context.getExecutionContext());
     this.usage = new HostUsageReader(table, rejoins, system);
@@ -206,12 +207,18 @@ public final class HostAgent {
 
   /** Creates the behaviour of a host's agent. */
   public static Behavior<HostMessage> create(HostSetup setup) {
-    Behavior<HostAgentCommand> behavior =
-        Behaviors.setup(
-            context ->
-                Timers.withTimers(timers -> new HostAgent(context, timers, setup).running(timers)));
-    return Behaviors.transformMessages(
-        HostMessage.class, behavior, builder -> builder.match(HostMessage.class, Received::new));
+    return Behaviors.setup(
+        outer -> {
+          Behavior<HostAgentCommand> agent =
+              Behaviors.setup(
+                  context ->
+                      Timers.withTimers(
+                          timers ->
+                              new HostAgent(context, outer.getSelf(), timers, setup)
+                                  .running(timers)));
+          return Behaviors.transformMessages(
+              HostMessage.class, agent, cases -> cases.matchAny(Received::new));
+        });
   }
 
   /** Lets the host on this node run ranks of a service. */
@@ -324,14 +331,14 @@ public final class HostAgent {
       table.worlds().forEach(this::release);
       table.forgetMesh().forEach(output::forget);
       epochs.reset();
-      batcher.tell(new ControlPlaneBatcher.MeshChanged());
+      batcher.commands().tell(new ControlPlaneBatcher.MeshChanged());
     }
   }
 
   private void observe(Epoch epoch) {
     if (epoch.compareTo(epochs.newest()) > 0) {
       epochs.observe(epoch);
-      batcher.tell(new ControlPlaneBatcher.TakenOver(epoch));
+      batcher.commands().tell(new ControlPlaneBatcher.TakenOver(epoch));
       rejoins.onTakenOver(epoch);
     }
   }
@@ -382,7 +389,7 @@ public final class HostAgent {
                   stop.incarnation(),
                   stop.timeout(),
                   stop.reason(),
-                  ControlPlaneBatcher.stopResults(batcher)));
+                  batcher.stopResults()));
     } else if (message instanceof HostMessage.ProcReady ready) {
       children.onReady(ready);
     } else if (message instanceof HostMessage.Announce announce) {

@@ -16,6 +16,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.controlplane.Membership.Presence;
 import io.rankmesh.internal.controlplane.MembershipEvent;
+import io.rankmesh.protocol.system.Notification;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.testing.ManualScheduler;
@@ -39,7 +40,7 @@ class SubscriptionTest {
 
   private TestPlane plane;
   private TestProbe<WorldEvent> subscriber;
-  private ActorRef<WorldUpdate> ref;
+  private ActorRef<Notification> ref;
 
   @BeforeEach
   void startOne() {
@@ -257,7 +258,7 @@ class SubscriptionTest {
   @Test
   @DisplayName("SA-18: each renewal gets a bookmark, after the changes that preceded it")
   void aRenewalGetsABookmark() {
-    TestProbe<WorldUpdate> updates = KIT.createTestProbe();
+    TestProbe<Notification> updates = KIT.createTestProbe();
     plane.system.tell(
         new SystemMessage.Subscribe(
             SnapshotFilter.all(), false, 1, Optional.empty(), updates.ref()));

@@ -23,6 +23,7 @@ import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.system.Notification;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage.StopReply;
@@ -329,7 +330,7 @@ final class TestPlane {
   }
 
   /** Returns a subscriber that passes the events of its updates to a probe. */
-  static ActorRef<WorldUpdate> subscriber(ActorTestKit kit, TestProbe<WorldEvent> events) {
+  static ActorRef<Notification> subscriber(ActorTestKit kit, TestProbe<WorldEvent> events) {
     WorldCache cache = new WorldCache();
     return kit.spawn(
         Behaviors.receive(Object.class)

@@ -9,9 +9,10 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.Membership.Presence;
 import io.rankmesh.internal.controlplane.MembershipEvent;
-import io.rankmesh.internal.protocol.Unavailable;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.system.Notification;
+import io.rankmesh.protocol.system.Notification.Unavailable;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.StopReply;
 import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
@@ -88,7 +89,7 @@ class WaitingWriteTest {
     plane.store.hold();
     requestEval();
     plane.timePasses(OVERDUE);
-    TestProbe<WorldUpdate> subscriber = KIT.createTestProbe();
+    TestProbe<Notification> subscriber = KIT.createTestProbe();
     TestProbe<ProcMessage> asker = KIT.createTestProbe();
 
     plane.system.tell(
@@ -106,7 +107,7 @@ class WaitingWriteTest {
   @DisplayName("SA-3, SA-19: an owner keeps its world while its new subscription waits for a write")
   void anOwnerKeepsItsWorld() {
     plane.membership.creatorsAre(Presence.UNSUBSCRIBED);
-    TestProbe<WorldUpdate> owner = KIT.createTestProbe();
+    TestProbe<Notification> owner = KIT.createTestProbe();
     plane.create(TRAIN, owner.ref());
     CompletableFuture<Void> saved = plane.store.hold();
     requestEval();

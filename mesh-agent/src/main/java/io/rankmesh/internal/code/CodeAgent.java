@@ -53,6 +53,7 @@ public final class CodeAgent {
   private final CodeSettings settings;
   private final InstantSource clock;
   private final Supplier<List<String>> keepers;
+  private final ActorRef<CodeMessage> address;
   private final ActorRef<Piece> pieces;
   private final String node;
   private final Map<Object, Load> users = new HashMap<>();
@@ -89,6 +90,7 @@ public final class CodeAgent {
 
   private CodeAgent(
       ActorContext<Command> context,
+      MessageAdapters<Command> adapters,
       TimerScheduler<Command> timers,
       CodeSettings settings,
       InstantSource clock,
@@ -99,6 +101,7 @@ public final class CodeAgent {
     this.settings = settings;
     this.clock = clock;
     this.keepers = keepers;
+    this.address = adapters.add(context.getSelf(), CodeMessage.class, Received::new);
     this.pieces = context.messageAdapter(Piece.class, PieceReceived::new);
     String self =
         ActorRefResolver.get(context.getSystem()).toSerializationFormat(context.getSelf());
@@ -112,12 +115,14 @@ public final class CodeAgent {
    */
   public static Behavior<Command> create(
       CodeSettings settings, InstantSource clock, Supplier<List<String>> keepers) {
-    Behavior<Command> behavior =
+    MessageAdapters<Command> adapters = new MessageAdapters<>();
+    return adapters.around(
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
-                    timers -> new CodeAgent(context, timers, settings, clock, keepers).running()));
-    return MessageAdapters.around(behavior, cases -> cases.match(CodeMessage.class, Received::new));
+                    timers ->
+                        new CodeAgent(context, adapters, timers, settings, clock, keepers)
+                            .running())));
   }
 
   private Behavior<Command> running() {
@@ -172,7 +177,7 @@ public final class CodeAgent {
     if (users.containsKey(keep.replyTo())) { // a repeated request; its jars are still loading
       return;
     }
-    ActorRef<CodeMessage> self = context.getSelf().unsafeUpcast();
+
     CompletableFuture<List<Path>> files = new CompletableFuture<>();
     files.whenComplete(
         (done, failure) -> {
@@ -180,7 +185,7 @@ public final class CodeAgent {
           keep.replyTo()
               .tell(
                   new Kept(
-                      self,
+                      address,
                       failure == null ? force(done) : Optional.of(Throwables.message(failure))));
         });
     load(new Load(keep.replyTo(), keep.jars(), text -> {}, files), Optional.of(keep.source()));

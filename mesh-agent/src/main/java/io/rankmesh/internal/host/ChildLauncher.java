@@ -50,6 +50,7 @@ import io.rankmesh.internal.subprocess.environment.ProgramEnvironment;
 import io.rankmesh.internal.subprocess.pipes.ProcessOutput;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.HostReport.ProcLoading;
@@ -88,6 +89,7 @@ final class ChildLauncher {
           new Outcome.Abandoned(), List.of("one of its actors does not release its thread"));
 
   private final ActorContext<HostAgentCommand> context;
+  private final ActorRef<HostMessage> hostAgent;
   private final HostSetup setup;
   private final ActorRef<SystemMessage> controlPlane;
   private final ProcLauncher processes;
@@ -110,11 +112,13 @@ final class ChildLauncher {
    */
   ChildLauncher(
       ActorContext<HostAgentCommand> context,
+      ActorRef<HostMessage> hostAgent,
       HostSetup setup,
       ActorRef<SystemMessage> controlPlane,
       LeasedProcs leased,
       OutputStore outputs) {
     this.context = context;
+    this.hostAgent = hostAgent;
     this.setup = setup;
     this.controlPlane = controlPlane;
     this.leased = leased;
@@ -196,7 +200,7 @@ final class ChildLauncher {
             setup.settings().labels(),
             setup.actorTypes(),
             isPlannedRestart,
-            Optional.of(host.unsafeUpcast()),
+            Optional.of(hostAgent),
             controlPlane,
             setup.procSettings(),
             WallClock::now,

@@ -33,6 +33,7 @@ import io.rankmesh.internal.subprocess.LeasePeriod;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.InputWritten;
 import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostMessage.ProcReady;
@@ -104,12 +105,13 @@ public final class ChildSupervisor {
    */
   public ChildSupervisor(
       ActorContext<HostAgentCommand> context,
+      ActorRef<HostMessage> hostAgent,
       Timers<HostAgentCommand> timers,
       HostSetup setup,
       ChildTable table,
       HostLifecycle lifecycle,
       OutputStore output,
-      ActorRef<ControlPlaneBatcher.Command> batcher,
+      ControlPlaneBatcher.Refs batcher,
       RejoinCoordinator rejoins) {
     this.context = context;
     this.timers = timers;
@@ -118,11 +120,11 @@ public final class ChildSupervisor {
     this.lifecycle = lifecycle;
     this.planner = new SpawnPlanner(table);
     this.output = output;
-    this.controlPlane = ControlPlaneBatcher.controlPlane(batcher);
-    this.stopResults = ControlPlaneBatcher.stopResults(batcher);
+    this.controlPlane = batcher.controlPlane();
+    this.stopResults = batcher.stopResults();
     this.rejoins = rejoins;
     this.leased = new LeasedProcs(timers, setup, controlPlane, this::kill);
-    this.launcher = new ChildLauncher(context, setup, controlPlane, leased, output);
+    this.launcher = new ChildLauncher(context, hostAgent, setup, controlPlane, leased, output);
     this.monitor = new ProcMonitor(timers, setup.detection(), controlPlane, table, this::kill);
     this.stopper =
         new ProcStopper(

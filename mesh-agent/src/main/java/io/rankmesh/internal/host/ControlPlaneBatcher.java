@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.internal.protocol.MessageAdapters;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.ProtocolMessage.Ack;
@@ -87,8 +88,20 @@ public final class ControlPlaneBatcher {
   /** Timer that is active while a reply to joins is expected. */
   private record JoinsPending() implements Command {}
 
+  /**
+   * The references of a batcher.
+   *
+   * @param controlPlane stands in for the control plane
+   * @param stopResults receives the stop results of LOCAL procs
+   */
+  public record Refs(
+      ActorRef<Command> commands,
+      ActorRef<SystemMessage> controlPlane,
+      ActorRef<ProcStopResult> stopResults) {}
+
   private ControlPlaneBatcher(
       ActorContext<Command> context,
+      MessageAdapters<Command> adapters,
       Timers<Command> timers,
       HostSetup setup,
       ActorRef<?> hostAgent) {
@@ -97,39 +110,35 @@ public final class ControlPlaneBatcher {
     this.timers = timers;
     String address = ActorRefResolver.get(context.getSystem()).toSerializationFormat(hostAgent);
     ProcAddress withoutUid = new ProcAddress(address.substring(0, address.indexOf('#')));
-    this.batch = new MessageBatch(setup, withoutUid, context.getSelf().unsafeUpcast());
+    this.batch =
+        new MessageBatch(
+            setup,
+            withoutUid,
+            adapters.add(context.getSelf(), JoinLocalReply.class, JoinReplied::new),
+            adapters.add(context.getSelf(), Ack.class, ack -> new StopsAcknowledged()));
   }
 
   /**
-   * Creates the behaviour.
+   * Starts the batcher of a host.
    *
-   * @param hostAgent the parent of the agents of LOCAL procs
+   * @param hostAgent the parent of the batcher and of the agents of LOCAL procs
    */
-  public static Behavior<Command> create(HostSetup setup, ActorRef<?> hostAgent) {
+  public static Refs spawn(ActorContext<?> hostAgent, HostSetup setup) {
+    MessageAdapters<Command> adapters = new MessageAdapters<>();
+    ActorRef<?> parent = hostAgent.getSelf();
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
                 Timers.withTimers(
                     timers ->
-                        new ControlPlaneBatcher(context, timers, setup, hostAgent).running()));
-    return MessageAdapters.around(
-        behavior,
-        cases ->
-            cases
-                .match(SystemMessage.class, Forward::new)
-                .match(ProcStopResult.class, Stopped::new)
-                .match(JoinLocalReply.class, JoinReplied::new)
-                .match(Ack.class, ack -> new StopsAcknowledged()));
-  }
-
-  /** Returns the batcher as a stand-in for the control plane. */
-  public static ActorRef<SystemMessage> controlPlane(ActorRef<Command> batcher) {
-    return batcher.unsafeUpcast();
-  }
-
-  /** Returns the batcher as the recipient of the stop results of LOCAL procs. */
-  public static ActorRef<ProcStopResult> stopResults(ActorRef<Command> batcher) {
-    return batcher.unsafeUpcast();
+                        new ControlPlaneBatcher(context, adapters, timers, setup, parent)
+                            .running()));
+    ActorRef<Command> batcher =
+        hostAgent.spawn(adapters.around(behavior), "control-plane-batcher", MeshProps.AGENT);
+    return new Refs(
+        batcher,
+        adapters.add(batcher, SystemMessage.class, Forward::new),
+        adapters.add(batcher, ProcStopResult.class, Stopped::new));
   }
 
   private Behavior<Command> running() {

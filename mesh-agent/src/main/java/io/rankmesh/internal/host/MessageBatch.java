@@ -3,6 +3,7 @@ package io.rankmesh.internal.host;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.internal.wire.ActorUids;
+import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
@@ -13,6 +14,7 @@ import io.rankmesh.protocol.system.HostReport.ProcsStopped;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.protocol.system.SystemMessage.JoinLocal;
+import io.rankmesh.protocol.system.SystemMessage.JoinLocalReply;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
@@ -49,7 +51,8 @@ final class MessageBatch {
 
   private final HostSetup setup;
   private final ProcAddress hostAgent;
-  private final ActorRef<Object> replies;
+  private final ActorRef<JoinLocalReply> joinReplies;
+  private final ActorRef<Ack> stopAcks;
   private final List<Object> added = new ArrayList<>();
   private int bytes;
 
@@ -57,12 +60,16 @@ final class MessageBatch {
    * Creates an empty batch.
    *
    * @param hostAgent address of the host's agent, without a uid
-   * @param replies receives the control plane's replies to joins and stop results
    */
-  MessageBatch(HostSetup setup, ProcAddress hostAgent, ActorRef<Object> replies) {
+  MessageBatch(
+      HostSetup setup,
+      ProcAddress hostAgent,
+      ActorRef<JoinLocalReply> joinReplies,
+      ActorRef<Ack> stopAcks) {
     this.setup = setup;
     this.hostAgent = hostAgent;
-    this.replies = replies;
+    this.joinReplies = joinReplies;
+    this.stopAcks = stopAcks;
   }
 
   /** Adds a {@link ProcStarted}, {@link Join}, {@link ProcStopResult} or {@link ProcExited}. */
@@ -127,7 +134,7 @@ final class MessageBatch {
                     setup.settings().labels(),
                     hostAgent,
                     procs.stream().map(uids::get).toList(),
-                    replies.narrow()))
+                    joinReplies))
         .toList();
   }
 
@@ -166,7 +173,7 @@ final class MessageBatch {
   }
 
   private ProcsStopped stopped(ProcIncarnations procs, List<ProcStopResult> others) {
-    return new ProcsStopped(procs, setup.incarnation().nodeUid(), others, replies.narrow());
+    return new ProcsStopped(procs, setup.incarnation().nodeUid(), others, stopAcks);
   }
 
   /**

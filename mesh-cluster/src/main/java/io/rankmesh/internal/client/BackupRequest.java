@@ -89,6 +89,7 @@ public final class BackupRequest {
     Behavior<CodeAgent.Command> agent =
         CodeAgent.create(
             CodeSettings.from(system.settings().config()), WallClock::now, () -> keepers);
+    MessageAdapters<Command> adapters = new MessageAdapters<>();
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
@@ -99,17 +100,17 @@ public final class BackupRequest {
                       ActorRef<CodeAgent.Command> loader =
                           context.spawn(agent, "code", MeshProps.BLOCKING);
                       loader.tell(load);
+                      ActorRef<CodeMessage.Keepers> replyTo =
+                          adapters.add(context.getSelf(), CodeMessage.Keepers.class, Found::new);
                       return Behaviors.receive(Command.class)
-                          .onMessage(
-                              Search.class, search -> onSearch(context.getSelf().unsafeUpcast()))
+                          .onMessage(Search.class, search -> onSearch(replyTo))
                           .onMessage(
                               Found.class,
                               found -> onFound(found.keepers(), () -> loader.tell(load)))
                           .onMessage(Stop.class, stop -> Behaviors.stopped())
                           .build();
                     }));
-    return MessageAdapters.around(
-        behavior, cases -> cases.match(CodeMessage.Keepers.class, Found::new));
+    return adapters.around(behavior);
   }
 
   private Behavior<Command> onSearch(ActorRef<CodeMessage.Keepers> replyTo) {

@@ -4,6 +4,8 @@ import akka.actor.ActorIdentity;
 import akka.actor.ActorSelection;
 import akka.actor.DeadLetterSuppression;
 import akka.actor.Identify;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
@@ -11,6 +13,8 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.membership.ContactList;
 import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.internal.protocol.MessageAdapters;
+import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.system.SystemMessage;
 import java.time.Duration;
@@ -19,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -58,7 +63,7 @@ final class ContactPoints {
 
   sealed interface Command {}
 
-  private record Forward(SystemMessage message) implements Command {}
+  record Forward(SystemMessage message) implements Command, DeadLetterSuppression {}
 
   private record Identified(ActorIdentity reply) implements Command {}
 
@@ -88,8 +93,15 @@ final class ContactPoints {
     return current;
   }
 
+  /** Starts the actor, and returns a function that forwards a message through it. */
+  Consumer<SystemMessage> start(ActorSystem<?> system, String name) {
+    ActorRef<Command> actor = system.systemActorOf(behavior(), name, MeshProps.DEFAULT);
+    return message -> actor.tell(new Forward(message));
+  }
+
   /** Returns the behavior of the actor that forwards the messages. */
-  Behavior<SystemMessage> behavior() {
+  Behavior<Command> behavior() {
+    MessageAdapters<Command> adapters = new MessageAdapters<>();
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
@@ -97,21 +109,16 @@ final class ContactPoints {
                     timers -> {
                       timers.startTimerWithFixedDelay(new Refresh(), REFRESH);
                       seeds.stream().skip(1).forEach(node -> identify(node, context));
-                      return Behaviors.receiveMessage(message -> on(message, context));
+                      adapters.add(context.getSelf(), ActorIdentity.class, Identified::new);
+                      ActorRef<ContactList.Contacts> lists =
+                          adapters.add(context.getSelf(), ContactList.Contacts.class, Listed::new);
+                      return Behaviors.receiveMessage(message -> on(message, context, lists));
                     }));
-    return Behaviors.transformMessages(
-            Object.class,
-            behavior,
-            cases ->
-                cases
-                    .match(Command.class, command -> command)
-                    .match(ActorIdentity.class, Identified::new)
-                    .match(ContactList.Contacts.class, Listed::new)
-                    .match(SystemMessage.class, Forward::new))
-        .narrow();
+    return adapters.around(behavior);
   }
 
-  private Behavior<Command> on(Command message, ActorContext<Command> context) {
+  private Behavior<Command> on(
+      Command message, ActorContext<Command> context, ActorRef<ContactList.Contacts> lists) {
     if (message instanceof Identified identified) {
       ActorIdentity reply = identified.reply();
       hasReplied.add(reply.correlationId());
@@ -121,32 +128,32 @@ final class ContactPoints {
     } else if (message instanceof Discovered discovered) {
       add(discovered.nodes(), context);
     } else if (message instanceof Refresh) {
-      onRefresh(context);
+      onRefresh(context, lists);
     } else if (message instanceof Forward forward) {
       NodeActors.receptionist(context.getSystem(), contact(context)).tell(forward.message());
     }
     return Behaviors.same();
   }
 
-  private void onRefresh(ActorContext<Command> context) {
+  private void onRefresh(ActorContext<Command> context, ActorRef<ContactList.Contacts> lists) {
     if (askedForList.isPresent()) {
-      search(context);
+      search(context, lists);
       // Fail over if the current node has sent no contact list. It may be cut off from the cluster.
       if (askedForList.get().equals(current)) {
         failOver(context);
       }
     }
     askedForList = Optional.of(contact(context));
-    ContactList.ask(context.getSystem(), current, context.getSelf().unsafeUpcast());
+    ContactList.ask(context.getSystem(), current, lists);
   }
 
   /**
    * Looks for control plane nodes through the known hosts and the discovery source. Ignores a
    * failed lookup, because the next refresh repeats it.
    */
-  private void search(ActorContext<Command> context) {
+  private void search(ActorContext<Command> context, ActorRef<ContactList.Contacts> lists) {
     var self = context.getSelf();
-    hosts.forEach(host -> ContactList.ask(context.getSystem(), host, self.unsafeUpcast()));
+    hosts.forEach(host -> ContactList.ask(context.getSystem(), host, lists));
     source.ifPresent(
         from ->
             from.addresses(context.getSystem()).thenApply(Discovered::new).thenAccept(self::tell));

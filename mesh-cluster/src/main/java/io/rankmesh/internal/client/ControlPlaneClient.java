@@ -118,9 +118,7 @@ public final class ControlPlaneClient {
   ControlPlaneClient(ActorSystem<?> system, ContactPoints contacts) {
     this(
         system,
-        system.systemActorOf(
-                contacts.behavior(), "mesh-contacts-" + NAMES.incrementAndGet(), MeshProps.DEFAULT)
-            ::tell,
+        contacts.start(system, "mesh-contacts-" + NAMES.incrementAndGet()),
         contacts::current);
   }
 

@@ -5,11 +5,11 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
 import io.rankmesh.internal.protocol.MessageAdapters;
-import io.rankmesh.internal.protocol.ReplyInTransit;
-import io.rankmesh.internal.protocol.ReplyReturned;
-import io.rankmesh.internal.protocol.Unavailable;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.internal.time.WallClock;
+import io.rankmesh.protocol.system.Notification.ReplyInTransit;
+import io.rankmesh.protocol.system.Notification.ReplyReturned;
+import io.rankmesh.protocol.system.Notification.Unavailable;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.StopReply;
 import java.time.Duration;
@@ -87,6 +87,7 @@ final class RetriedRequest<T> {
 
   private RetriedRequest(
       ActorRef<Command> self,
+      MessageAdapters<Command> adapters,
       Timers<Command> timers,
       Consumer<SystemMessage> controlPlane,
       Request<T> request,
@@ -94,7 +95,11 @@ final class RetriedRequest<T> {
     this.timers = timers;
     this.controlPlane = controlPlane;
     this.request = request;
-    this.message = request.message().apply(self.unsafeUpcast());
+    adapters.add(self, StopReply.Stopping.class, stopping -> new Progressed());
+    adapters.add(self, ReplyInTransit.class, inTransit -> new Progressed());
+    adapters.add(self, ReplyReturned.class, Returned::new);
+    adapters.add(self, Unavailable.class, Deferred::new);
+    this.message = request.message().apply(adapters.add(self, request.replyType(), Replied::new));
     this.result = result;
   }
 
@@ -109,23 +114,15 @@ final class RetriedRequest<T> {
       Request<T> request,
       Duration retry,
       CompletableFuture<T> result) {
-    Behavior<Command> behavior =
+    MessageAdapters<Command> adapters = new MessageAdapters<>();
+    return adapters.around(
         Behaviors.setup(
             context ->
                 Timers.withTimers(
                     timers ->
                         new RetriedRequest<>(
-                                context.getSelf(), timers, controlPlane, request, result)
-                            .start(retry)));
-    return MessageAdapters.around(
-        behavior,
-        cases ->
-            cases
-                .match(StopReply.Stopping.class, stopping -> new Progressed())
-                .match(request.replyType(), Replied::new)
-                .match(ReplyInTransit.class, inTransit -> new Progressed())
-                .match(ReplyReturned.class, Returned::new)
-                .match(Unavailable.class, Deferred::new));
+                                context.getSelf(), adapters, timers, controlPlane, request, result)
+                            .start(retry))));
   }
 
   private Behavior<Command> start(Duration retry) {

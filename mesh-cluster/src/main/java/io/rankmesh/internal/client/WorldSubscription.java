@@ -7,15 +7,16 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
-import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.internal.cache.WorldCache;
-import io.rankmesh.internal.protocol.MeshShutDown;
 import io.rankmesh.internal.protocol.MessageAdapters;
-import io.rankmesh.internal.protocol.ReplyInTransit;
-import io.rankmesh.internal.protocol.Unavailable;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.internal.time.WallClock;
+import io.rankmesh.protocol.system.Notification;
+import io.rankmesh.protocol.system.Notification.ForRecorder;
+import io.rankmesh.protocol.system.Notification.MeshShutDown;
+import io.rankmesh.protocol.system.Notification.ReplyInTransit;
+import io.rankmesh.protocol.system.Notification.Unavailable;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import java.time.Duration;
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class WorldSubscription {
   private static final Logger LOG = LoggerFactory.getLogger(WorldSubscription.class);
 
-  private final ActorRef<WorldUpdate> self;
+  private final ActorRef<Notification> self;
   private final Timers<Command> timers;
   private final ControlPlaneClient client;
   private final SnapshotFilter filter;
@@ -82,22 +83,14 @@ public final class WorldSubscription {
      * Returns the actor to which the subscription forwards history messages, such as queries and
      * job results. Empty unless this listener records the history of worlds.
      */
-    default Optional<ActorRef<Object>> recorder() {
+    default Optional<ActorRef<ForRecorder>> recorder() {
       return Optional.empty();
     }
   }
 
   public sealed interface Command {}
 
-  private record Updated(WorldUpdate update) implements Command {}
-
-  private record Progressed() implements Command {}
-
-  private record Deferred(Unavailable notice) implements Command {}
-
-  private record ShutDown() implements Command {}
-
-  private record ForRecorder(MeshSerializable message) implements Command {}
+  private record Notified(Notification notification) implements Command {}
 
   /**
    * Asks the subscription to catch up with the control plane, and to complete {@code synced} once
@@ -119,12 +112,12 @@ public final class WorldSubscription {
   private record StateOverdue(Instant since) implements Command {}
 
   private WorldSubscription(
-      ActorRef<Command> self,
+      ActorRef<Notification> self,
       Timers<Command> timers,
       ControlPlaneClient client,
       SnapshotFilter filter,
       Listener listener) {
-    this.self = self.unsafeUpcast();
+    this.self = self;
     this.timers = timers;
     this.client = client;
     this.filter = filter;
@@ -137,41 +130,45 @@ public final class WorldSubscription {
    */
   public static Behavior<Command> create(
       ControlPlaneClient client, SnapshotFilter filter, Listener listener) {
-    Behavior<Command> behavior =
+    MessageAdapters<Command> adapters = new MessageAdapters<>();
+    return adapters.around(
         Behaviors.setup(
-            context ->
-                Timers.withTimers(
-                    timers ->
-                        new WorldSubscription(context.getSelf(), timers, client, filter, listener)
-                            .start()));
-    return MessageAdapters.around(
-        behavior,
-        cases ->
-            cases
-                .match(WorldUpdate.class, Updated::new)
-                .match(ReplyInTransit.class, inTransit -> new Progressed())
-                .match(Unavailable.class, Deferred::new)
-                .match(MeshShutDown.class, notice -> new ShutDown())
-                .match(MeshSerializable.class, ForRecorder::new));
+            context -> {
+              ActorRef<Notification> self =
+                  adapters.add(context.getSelf(), Notification.class, Notified::new);
+              return Timers.withTimers(
+                  timers -> new WorldSubscription(self, timers, client, filter, listener).start());
+            }));
   }
 
   private Behavior<Command> start() {
     awaitState();
     renew();
     return Behaviors.receive(Command.class)
-        .onMessage(Updated.class, updated -> onUpdate(updated.update()))
-        .onMessage(Progressed.class, progress -> onProgress())
-        .onMessage(Deferred.class, deferred -> onUnavailable(deferred.notice()))
-        .onMessage(ShutDown.class, notice -> onShutdown())
+        .onMessage(Notified.class, notified -> onNotification(notified.notification()))
         .onMessage(Sync.class, this::onSync)
         .onMessage(Renew.class, due -> renew())
         .onMessage(WarningDue.class, due -> onWarningDue())
         .onMessage(Silence.class, this::onSilence)
         .onMessage(StateOverdue.class, this::onStateOverdue)
         .onMessage(Close.class, close -> Behaviors.stopped())
-        .onMessage(ForRecorder.class, received -> onRecord(received.message()))
         .onSignal(PostStop.class, stopped -> onStopped())
         .build();
+  }
+
+  private Behavior<Command> onNotification(Notification notification) {
+    if (notification instanceof WorldUpdate update) {
+      return onUpdate(update);
+    } else if (notification instanceof ReplyInTransit) {
+      return onProgress();
+    } else if (notification instanceof Unavailable notice) {
+      return onUnavailable(notice);
+    } else if (notification instanceof MeshShutDown) {
+      return onShutdown();
+    } else if (notification instanceof ForRecorder message) {
+      listener.recorder().ifPresent(recorder -> recorder.tell(message));
+    }
+    return Behaviors.same();
   }
 
   private Behavior<Command> renew() {
@@ -313,11 +310,6 @@ public final class WorldSubscription {
   private Behavior<Command> onShutdown() {
     client.outage().onShutdown();
     listener.onEnded(Optional.empty());
-    return Behaviors.same();
-  }
-
-  private Behavior<Command> onRecord(MeshSerializable message) {
-    listener.recorder().ifPresent(recorder -> recorder.tell(message));
     return Behaviors.same();
   }
 

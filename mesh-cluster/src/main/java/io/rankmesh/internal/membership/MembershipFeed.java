@@ -96,18 +96,19 @@ final class MembershipFeed {
    * @param stored the hosts of the stored worlds, which may no longer be members
    */
   static Behavior<Command> create(ActorRef<MembershipEvent> subscriber, Set<ClusterNode> stored) {
-    Behavior<Command> behavior =
+    MessageAdapters<Command> adapters = new MessageAdapters<>();
+    return adapters.around(
         Behaviors.setup(
-            context ->
-                Timers.withTimers(
-                    timers -> new MembershipFeed(context, timers, subscriber).running(stored)));
-    return MessageAdapters.around(
-        behavior,
-        cases ->
-            cases
-                .match(CurrentClusterState.class, InitialState::new)
-                .match(ClusterEvent.MemberEvent.class, MemberChanged::new)
-                .match(ClusterEvent.ReachabilityEvent.class, ReachabilityChanged::new));
+            context -> {
+              adapters.add(context.getSelf(), CurrentClusterState.class, InitialState::new);
+              adapters.add(context.getSelf(), ClusterEvent.MemberEvent.class, MemberChanged::new);
+              adapters.add(
+                  context.getSelf(),
+                  ClusterEvent.ReachabilityEvent.class,
+                  ReachabilityChanged::new);
+              return Timers.withTimers(
+                  timers -> new MembershipFeed(context, timers, subscriber).running(stored));
+            }));
   }
 
   private Behavior<Command> running(Set<ClusterNode> stored) {

@@ -21,13 +21,14 @@ import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.controlplane.LargeReplies;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.membership.NodeActors;
-import io.rankmesh.internal.protocol.LastState;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.HostUsage;
+import io.rankmesh.protocol.system.Notification.ForRecorder;
+import io.rankmesh.protocol.system.Notification.LastState;
 import io.rankmesh.protocol.system.SystemMessage.MarkFailed;
 import io.rankmesh.protocol.system.SystemMessage.ReadHistory;
 import io.rankmesh.protocol.system.SystemMessage.ReportResult;
@@ -65,27 +66,22 @@ public final class Recorder {
 
   private record MemberChanged(MemberEvent event) implements Command {}
 
-  private record Ending(LastState last) implements Command {}
-
-  private record Reported(ReportResult result) implements Command {}
-
-  private record Marked(MarkFailed request) implements Command {}
-
-  private record Queried(ReadHistory request) implements Command {}
+  private record Forwarded(ForRecorder message) implements Command {}
 
   /** Begins a round of sampling. Sent by the recorder's timer. */
   private record Sample(Duration interval) implements Command {}
 
   private record HostReplied(String host, Optional<HostUsage> usage) implements Command {}
 
-  private record Feed(ActorRef<Object> adapter) implements WorldSubscription.Listener {
+  private record Feed(ActorRef<Command> self, ActorRef<ForRecorder> adapter)
+      implements WorldSubscription.Listener {
     @Override
     public void onUpdate(WorldCache.Applied update) {
-      adapter.tell(update);
+      self.tell(new Updated(update));
     }
 
     @Override
-    public Optional<ActorRef<Object>> recorder() {
+    public Optional<ActorRef<ForRecorder>> recorder() {
       return Optional.of(adapter);
     }
   }
@@ -96,18 +92,13 @@ public final class Recorder {
       ControlPlaneClient client,
       HistorySettings settings) {
     context.setLoggerName(Recorder.class);
-    // All adapters of an actor share one reference and its mailbox, so these arrive in order.
-    ActorRef<Object> adapter =
-        context.messageAdapter(WorldCache.Applied.class, Updated::new).unsafeUpcast();
-    context.messageAdapter(LastState.class, Ending::new);
-    context.messageAdapter(ReportResult.class, Reported::new);
-    context.messageAdapter(MarkFailed.class, Marked::new);
-    context.messageAdapter(ReadHistory.class, Queried::new);
+    // An adapter shares the mailbox of its actor, so updates and queries arrive in order.
+    Feed feed =
+        new Feed(context.getSelf(), context.messageAdapter(ForRecorder.class, Forwarded::new));
     this.context = context;
     this.subscription =
         context.spawnAnonymous(
-            WorldSubscription.create(client, SnapshotFilter.all(), new Feed(adapter)),
-            MeshProps.SAME_AS_PARENT);
+            WorldSubscription.create(client, SnapshotFilter.all(), feed), MeshProps.SAME_AS_PARENT);
     this.replies = new LargeReplies(LinkTransport.get(client.system()));
     this.history = new MeshHistory(settings, this::onDiscarded);
     this.rounds = new SamplingRounds(worlds -> history.sample(WallClock.now(), worlds));
@@ -145,10 +136,7 @@ public final class Recorder {
     return Behaviors.receive(Command.class)
         .onMessage(Updated.class, updated -> onUpdate(updated.update(), WallClock.now()))
         .onMessage(MemberChanged.class, changed -> onMember(changed.event().member()))
-        .onMessage(Ending.class, this::onEnding)
-        .onMessage(Reported.class, reported -> onResult(reported.result()))
-        .onMessage(Marked.class, marked -> onMarked(marked.request()))
-        .onMessage(Queried.class, queried -> onQuery(queried.request()))
+        .onMessage(Forwarded.class, forwarded -> onForwarded(forwarded.message()))
         .onMessage(Sample.class, sample -> onSample(sample.interval()))
         .onMessage(HostReplied.class, this::onHostReplied)
         .build();
@@ -178,23 +166,15 @@ public final class Recorder {
     return Behaviors.same();
   }
 
-  private Behavior<Command> onEnding(Ending ending) {
-    history.recordLastState(WallClock.now(), ending.last());
-    return Behaviors.same();
-  }
-
-  private Behavior<Command> onResult(ReportResult result) {
-    history.jobEnded(WallClock.now(), result.world().name(), result.failure());
-    return Behaviors.same();
-  }
-
-  private Behavior<Command> onMarked(MarkFailed request) {
-    history.markFailed(request.id(), request.cause());
-    return Behaviors.same();
-  }
-
-  private Behavior<Command> onQuery(ReadHistory request) {
-    if (!replies.confirmIfInTransit(request.replyTo())) {
+  private Behavior<Command> onForwarded(ForRecorder message) {
+    if (message instanceof LastState last) {
+      history.recordLastState(WallClock.now(), last);
+    } else if (message instanceof ReportResult result) {
+      history.jobEnded(WallClock.now(), result.world().name(), result.failure());
+    } else if (message instanceof MarkFailed request) {
+      history.markFailed(request.id(), request.cause());
+    } else if (message instanceof ReadHistory request
+        && !replies.confirmIfInTransit(request.replyTo())) {
       replies.send(request.replyTo(), history.answer(request.query()));
     }
     return Behaviors.same();

@@ -104,12 +104,14 @@ final class ReplicaActor implements Replica.Context {
   }
 
   static Behavior<Command> create(Setup setup) {
-    Behavior<Command> behavior =
+    MessageAdapters<Command> adapters = new MessageAdapters<>();
+    return adapters.around(
         Behaviors.setup(
-            context ->
-                Behaviors.withTimers(timers -> new ReplicaActor(context, timers, setup).running()));
-    return MessageAdapters.around(
-        behavior, cases -> cases.match(ReplicaMessage.class, Received::new));
+            context -> {
+              adapters.add(context.getSelf(), ReplicaMessage.class, Received::new);
+              return Behaviors.withTimers(
+                  timers -> new ReplicaActor(context, timers, setup).running());
+            }));
   }
 
   /**

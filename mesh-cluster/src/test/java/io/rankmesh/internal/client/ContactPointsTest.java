@@ -73,12 +73,12 @@ class ContactPointsTest {
   @Test
   @DisplayName("a contact gets no request from before its first reply")
   void aContactGetsNoRequestBeforeItHasReplied() {
-    ActorRef<SystemMessage> forwarder = forwardTwoRequests(ReservedPorts.next(), port);
+    ActorRef<ContactPoints.Command> forwarder = forwardTwoRequests(ReservedPorts.next(), port);
 
     Waiting.until(
         "a request at the node",
         () -> {
-          forwarder.tell(request("later"));
+          forwarder.tell(new ContactPoints.Forward(request("later")));
           return !received.isEmpty();
         });
 
@@ -99,14 +99,14 @@ class ContactPointsTest {
   @Test
   @DisplayName("a client goes on with a node that it has learned of when all its seeds are gone")
   void followsTheControlPlaneToOtherAddresses() {
-    ActorRef<SystemMessage> forwarder = forwardTwoRequests(ReservedPorts.next());
+    ActorRef<ContactPoints.Command> forwarder = forwardTwoRequests(ReservedPorts.next());
 
     forwarder.unsafeUpcast().tell(new ContactList.Contacts(List.of(address(port)), List.of()));
 
     Waiting.until(
         "a request at the node",
         () -> {
-          forwarder.tell(request("later"));
+          forwarder.tell(new ContactPoints.Forward(request("later")));
           return !received.isEmpty();
         });
   }
@@ -123,7 +123,7 @@ class ContactPointsTest {
   @DisplayName("SY-11: a client without a source asks the hosts when all its contacts are gone")
   void findsNewNodesThroughAHost() {
     int gone = ReservedPorts.next();
-    ActorRef<SystemMessage> forwarder = forwardTwoRequests(gone);
+    ActorRef<ContactPoints.Command> forwarder = forwardTwoRequests(gone);
 
     forwarder
         .unsafeUpcast()
@@ -173,18 +173,18 @@ class ContactPointsTest {
     return new ClusterNode(address(port), cluster.selfMember().uniqueAddress().longUid());
   }
 
-  private void refreshUntilARequestArrives(ActorRef<SystemMessage> forwarder) {
+  private void refreshUntilARequestArrives(ActorRef<ContactPoints.Command> forwarder) {
     Waiting.until(
         "a request at the node",
         () -> {
-          forwarder.unsafeUpcast().tell(new ContactPoints.Refresh());
-          forwarder.tell(request("later"));
+          forwarder.tell(new ContactPoints.Refresh());
+          forwarder.tell(new ContactPoints.Forward(request("later")));
           return !received.isEmpty();
         });
   }
 
   /** Both requests precede any reply, and the first contact is overdue at the second. */
-  private ActorRef<SystemMessage> forwardTwoRequests(int... ports) {
+  private ActorRef<ContactPoints.Command> forwardTwoRequests(int... ports) {
     node.system()
         .systemActorOf(
             Behaviors.<SystemMessage.Snapshot>receiveMessage(
@@ -202,8 +202,8 @@ class ContactPointsTest {
     return client.spawn(
         Behaviors.setup(
             context -> {
-              context.getSelf().tell(request("first"));
-              context.getSelf().tell(request("second"));
+              context.getSelf().tell(new ContactPoints.Forward(request("first")));
+              context.getSelf().tell(new ContactPoints.Forward(request("second")));
               return contacts.behavior();
             }));
   }

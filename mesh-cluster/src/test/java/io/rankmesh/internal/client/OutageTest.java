@@ -15,7 +15,7 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.SynchronousKits;
-import io.rankmesh.internal.protocol.Unavailable;
+import io.rankmesh.protocol.system.Notification.Unavailable;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import java.time.Duration;

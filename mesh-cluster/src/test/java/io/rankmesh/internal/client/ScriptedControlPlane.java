@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.protocol.system.Notification;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate.Version;
@@ -25,7 +26,7 @@ import java.util.Optional;
 public final class ScriptedControlPlane {
   public final TestProbe<SystemMessage> requests;
   public final ControlPlaneClient client;
-  private final Map<ActorRef<WorldUpdate>, Version> subscribers = new LinkedHashMap<>();
+  private final Map<ActorRef<Notification>, Version> subscribers = new LinkedHashMap<>();
   private Optional<WorldScript> script = Optional.empty();
   private Version version = new Version(1, 0);
   private boolean isSilent;
@@ -75,7 +76,7 @@ public final class ScriptedControlPlane {
     for (WorldEvent.Change event : events) {
       WorldUpdate.Delta delta = script.orElseThrow().apply(event);
       version = new Version(version.epoch(), version.revision() + 1);
-      for (ActorRef<WorldUpdate> subscriber : List.copyOf(subscribers.keySet())) {
+      for (ActorRef<Notification> subscriber : List.copyOf(subscribers.keySet())) {
         subscriber.tell(new WorldUpdate.Next(subscribers.put(subscriber, version), version, delta));
       }
     }
@@ -85,7 +86,7 @@ public final class ScriptedControlPlane {
   void publishDamaged(WorldEvent.Change event) {
     script.orElseThrow().apply(event);
     version = new Version(version.epoch(), version.revision() + 1);
-    for (ActorRef<WorldUpdate> subscriber : List.copyOf(subscribers.keySet())) {
+    for (ActorRef<Notification> subscriber : List.copyOf(subscribers.keySet())) {
       WorldUpdate.Delta damaged = new WorldUpdate.Removed(null);
       subscriber.tell(new WorldUpdate.Next(subscribers.put(subscriber, version), version, damaged));
     }
@@ -113,7 +114,7 @@ public final class ScriptedControlPlane {
   private Behavior<SystemMessage> onRequest(SystemMessage request) {
     requests.ref().tell(request);
     if (!isSilent && request instanceof SystemMessage.Subscribe subscribe) {
-      ActorRef<WorldUpdate> subscriber = subscribe.subscriber();
+      ActorRef<Notification> subscriber = subscribe.subscriber();
       if (subscribers.putIfAbsent(subscriber, version) == null) {
         subscriber.tell(new WorldUpdate.State(version, snapshot(), false));
       }

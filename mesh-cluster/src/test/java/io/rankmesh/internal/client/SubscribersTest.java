@@ -14,7 +14,7 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.SynchronousKits;
-import io.rankmesh.internal.protocol.ReplyInTransit;
+import io.rankmesh.protocol.system.Notification.ReplyInTransit;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate.Version;

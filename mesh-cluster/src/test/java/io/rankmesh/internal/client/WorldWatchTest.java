@@ -26,7 +26,7 @@ import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.cache.WorldDiff;
-import io.rankmesh.internal.protocol.Unavailable;
+import io.rankmesh.protocol.system.Notification.Unavailable;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.StopReply;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;

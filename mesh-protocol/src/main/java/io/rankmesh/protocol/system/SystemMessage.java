@@ -12,11 +12,7 @@ import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
-import io.rankmesh.internal.protocol.LastState;
-import io.rankmesh.internal.protocol.ReplyInTransit;
-import io.rankmesh.internal.protocol.ReplyReturned;
 import io.rankmesh.internal.protocol.Timeouts;
-import io.rankmesh.internal.protocol.Unavailable;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Epoch.OfEpoch;
 import io.rankmesh.protocol.ProtocolMessage;
@@ -32,6 +28,9 @@ import io.rankmesh.protocol.system.Change.ChangeReply;
 import io.rankmesh.protocol.system.Change.Generation;
 import io.rankmesh.protocol.system.Change.Progress;
 import io.rankmesh.protocol.system.HistoryQuery.HistoryReply;
+import io.rankmesh.protocol.system.Notification.ForRecorder;
+import io.rankmesh.protocol.system.Notification.ReplyInTransit;
+import io.rankmesh.protocol.system.Notification.ReplyReturned;
 import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
@@ -64,7 +63,10 @@ public sealed interface SystemMessage extends ProtocolMessage
    */
   sealed interface Request extends SystemMessage {}
 
-  /** A request that a client repeats until it has a reply. It may get {@link Unavailable} first. */
+  /**
+   * A request that a client repeats until it has a reply. A {@link Notification.ProvisionalReply}
+   * may come first.
+   */
   sealed interface Call extends Request {
     ActorRef<?> replyTo();
   }
@@ -205,8 +207,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * new one, whose state includes everything that the subscriber has missed.
    *
    * @param isRecorder whether the subscriber keeps the history of worlds. It then also receives
-   *     each {@link LastState} and {@link ReportResult} and, on the node of the control plane, each
-   *     {@link ReadHistory}.
+   *     each {@link ForRecorder}, but only on the node of the control plane a {@link ReadHistory}.
    * @param request any number, which the bookmark repeats
    * @param known the version of the subscriber's copy, if it has one. A state replaces a copy of a
    *     later epoch only after a write has shown that its control plane is still in charge.
@@ -216,7 +217,7 @@ public sealed interface SystemMessage extends ProtocolMessage
       boolean isRecorder,
       long request,
       Optional<WorldUpdate.Version> known,
-      ActorRef<WorldUpdate> subscriber)
+      ActorRef<Notification> subscriber)
       implements Request {}
 
   /**
@@ -239,7 +240,8 @@ public sealed interface SystemMessage extends ProtocolMessage
    * earlier events, and the recorder replies. The message is dropped if that recorder has not
    * subscribed yet.
    */
-  record ReadHistory(HistoryQuery query, ActorRef<HistoryReply> replyTo) implements Call {}
+  record ReadHistory(HistoryQuery query, ActorRef<HistoryReply> replyTo)
+      implements Call, ForRecorder {}
 
   /**
    * Reports how a job in a world has ended. A client sends this message once, and there is no
@@ -248,19 +250,19 @@ public sealed interface SystemMessage extends ProtocolMessage
    *
    * @param failure why the job has failed; empty if it has succeeded
    */
-  record ReportResult(WorldRef world, WorldProblems failure) implements Request {}
+  record ReportResult(WorldRef world, WorldProblems failure) implements Request, ForRecorder {}
 
   /**
    * Changes the outcome of a finished world from stopped to failed. A client sends this message
    * once, and there is no reply. The control plane only forwards it to all recorders.
    */
-  record MarkFailed(String id, WorldCause cause) implements Request {}
+  record MarkFailed(String id, WorldCause cause) implements Request, ForRecorder {}
 
   /**
    * Ends the events of a subscription. A client sends this message once, when the subscriber has
    * stopped. There is no reply. If it is lost, the subscription expires.
    */
-  record Unsubscribe(ActorRef<WorldUpdate> subscriber) implements Request {}
+  record Unsubscribe(ActorRef<Notification> subscriber) implements Request {}
 
   /**
    * Requests the address of a proc. A proc sends this message when it has an envelope for a proc
@@ -420,7 +422,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * change of it, as in a list and watch of Kubernetes. If an update can't be delivered, the
    * subscription ends, and its next renewal gets the state again.
    */
-  sealed interface WorldUpdate extends ProtocolMessage {
+  sealed interface WorldUpdate extends Notification {
     /** Returns the version of the subscriber's copy after this update. */
     Version version();
 

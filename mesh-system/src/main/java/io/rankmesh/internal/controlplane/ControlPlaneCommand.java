@@ -6,8 +6,8 @@ import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
+import io.rankmesh.protocol.system.Notification;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.system.SystemActor;
 import java.util.Optional;
 
@@ -59,13 +59,13 @@ public sealed interface ControlPlaneCommand extends DeadLetterSuppression {
   record Stored(Optional<Throwable> error) implements ControlPlaneCommand {}
 
   /** The subscriber has not renewed its subscription in time. */
-  record SubscriptionExpired(ActorRef<WorldUpdate> subscriber) implements ControlPlaneCommand {}
+  record SubscriptionExpired(ActorRef<Notification> subscriber) implements ControlPlaneCommand {}
 
   /** The result of probing a creator whose subscription has expired. */
-  record CreatorProbed(ActorRef<WorldUpdate> creator, Membership.Presence presence)
+  record CreatorProbed(ActorRef<Notification> creator, Membership.Presence presence)
       implements ControlPlaneCommand {}
 
   /** An event may not have reached its subscriber. */
-  record UpdateReturned(ActorRef<WorldUpdate> subscriber, Throwable why)
+  record UpdateReturned(ActorRef<Notification> subscriber, Throwable why)
       implements ControlPlaneCommand {}
 }

@@ -6,9 +6,9 @@ import akka.actor.typed.ChildFailed;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.internal.protocol.Unavailable;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.system.HostReport;
+import io.rankmesh.protocol.system.Notification.Unavailable;
 import io.rankmesh.protocol.system.SystemMessage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -122,12 +122,10 @@ public final class EpochSupervisor {
   }
 
   private static void refuse(SystemMessage.Call call, RuntimeException cause) {
-    call.replyTo()
-        .unsafeUpcast()
-        .tell(
-            new Unavailable(
-                "it has failed on this request with %s; report this defect with its log"
-                    .formatted(cause)));
+    new Unavailable(
+            "it has failed on this request with %s; report this defect with its log"
+                .formatted(cause))
+        .sendTo(call.replyTo());
   }
 
   /**

@@ -2,8 +2,8 @@ package io.rankmesh.internal.controlplane;
 
 import akka.actor.typed.ActorRef;
 import io.rankmesh.internal.protocol.ControlTransport;
-import io.rankmesh.internal.protocol.ReplyInTransit;
-import io.rankmesh.internal.protocol.ReplyReturned;
+import io.rankmesh.protocol.system.Notification.ReplyInTransit;
+import io.rankmesh.protocol.system.Notification.ReplyReturned;
 
 /** Sends replies that grow with the size of a world to clients that repeat their requests. */
 public record LargeReplies(ControlTransport transport) {
@@ -16,9 +16,7 @@ public record LargeReplies(ControlTransport transport) {
           .whenComplete(
               (done, failure) -> {
                 if (failure != null) {
-                  replyTo
-                      .unsafeUpcast()
-                      .tell(new ReplyReturned(String.valueOf(failure.getMessage())));
+                  new ReplyReturned(String.valueOf(failure.getMessage())).sendTo(replyTo);
                 }
               });
     }
@@ -28,7 +26,7 @@ public record LargeReplies(ControlTransport transport) {
   public boolean confirmIfInTransit(ActorRef<?> replyTo) {
     boolean isInTransit = transport.isSendingTo(replyTo);
     if (isInTransit) {
-      replyTo.unsafeUpcast().tell(new ReplyInTransit());
+      new ReplyInTransit().sendTo(replyTo);
     }
     return isInTransit;
   }

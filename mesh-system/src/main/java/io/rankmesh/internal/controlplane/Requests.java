@@ -13,9 +13,10 @@ import io.rankmesh.internal.controlplane.ControlPlaneCommand.SubscriptionExpired
 import io.rankmesh.internal.controlplane.core.DurableCommits;
 import io.rankmesh.internal.controlplane.core.StoredWorlds;
 import io.rankmesh.internal.controlplane.core.Worlds;
-import io.rankmesh.internal.protocol.Unavailable;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.system.Notification;
+import io.rankmesh.protocol.system.Notification.Unavailable;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.StopReply;
 import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
@@ -122,7 +123,7 @@ public final class Requests {
   public boolean reject(SystemMessage.Request request) {
     if (request instanceof SystemMessage.Subscribe subscribe) {
       subscriptions.renew(subscribe.subscriber());
-      subscribe.subscriber().unsafeUpcast().tell(WRITE_WAITS);
+      subscribe.subscriber().tell(WRITE_WAITS);
     } else if (request instanceof SystemMessage.Call call) {
       replyUnavailable(call);
     } else {
@@ -154,7 +155,7 @@ public final class Requests {
 
   /** Tells a client that its request waits for the store. */
   public static void replyUnavailable(SystemMessage.Call call) {
-    call.replyTo().unsafeUpcast().tell(WRITE_WAITS);
+    WRITE_WAITS.sendTo(call.replyTo());
   }
 
   private static <T> Runnable tell(ActorRef<T> replyTo, T reply) {
@@ -258,7 +259,7 @@ public final class Requests {
   }
 
   public void onSubscriptionExpired(SubscriptionExpired expired) {
-    ActorRef<WorldUpdate> subscriber = expired.subscriber();
+    ActorRef<Notification> subscriber = expired.subscriber();
     subscriptions.expire(subscriber, worlds.hasOwner(effects.addressOf(subscriber)));
   }
 

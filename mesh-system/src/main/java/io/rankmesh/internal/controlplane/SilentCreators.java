@@ -3,7 +3,7 @@ package io.rankmesh.internal.controlplane;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.CreatorProbed;
 import io.rankmesh.internal.controlplane.Membership.Presence;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
+import io.rankmesh.protocol.system.Notification;
 import io.rankmesh.system.SystemActor;
 import java.time.Duration;
 import java.util.HashMap;
@@ -23,7 +23,7 @@ final class SilentCreators {
   private final ActorRef<ControlPlaneCommand> self;
   private final Membership membership;
   private final SystemSettings settings;
-  private final Map<ActorRef<WorldUpdate>, Creator> creators = new HashMap<>();
+  private final Map<ActorRef<Notification>, Creator> creators = new HashMap<>();
 
   private static final class Creator {
     final Membership.Probe probe;
@@ -47,7 +47,7 @@ final class SilentCreators {
    * Checks whether a world's creator is alive, each time that it fails to renew its subscription.
    * The result is a {@link CreatorProbed}.
    */
-  void probe(ActorRef<WorldUpdate> subscriber) {
+  void probe(ActorRef<Notification> subscriber) {
     Creator creator =
         creators.computeIfAbsent(subscriber, first -> new Creator(membership.probe(first)));
     creator.silence = creator.silence.plus(settings.subscriptionTimeout());
@@ -57,7 +57,7 @@ final class SilentCreators {
     }
   }
 
-  void renewed(ActorRef<WorldUpdate> subscriber) {
+  void renewed(ActorRef<Notification> subscriber) {
     Creator creator = creators.remove(subscriber);
     if (creator != null && creator.isLogged) {
       LOG.warn("system: the client at {} is back", subscriber.path().address());
@@ -65,7 +65,7 @@ final class SilentCreators {
   }
 
   /** Forgets a creator that has no worlds left. */
-  void forget(ActorRef<WorldUpdate> subscriber) {
+  void forget(ActorRef<Notification> subscriber) {
     creators.remove(subscriber);
   }
 
@@ -73,7 +73,8 @@ final class SilentCreators {
    * Returns how the creator was lost, or nothing if it may return. If the control plane is itself
    * cut off, the creator's timeout restarts, and is longer by one subscription timeout.
    */
-  Optional<String> onProbed(ActorRef<WorldUpdate> subscriber, Presence presence, boolean isCutOff) {
+  Optional<String> onProbed(
+      ActorRef<Notification> subscriber, Presence presence, boolean isCutOff) {
     Creator creator = creators.get(subscriber);
     if (creator == null) {
       return Optional.empty();

@@ -1,16 +1,16 @@
 package io.rankmesh.internal.controlplane;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.CreatorProbed;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.UpdateReturned;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.ControlTransport;
-import io.rankmesh.internal.protocol.MeshShutDown;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.Timers;
+import io.rankmesh.protocol.system.Notification;
+import io.rankmesh.protocol.system.Notification.MeshShutDown;
 import io.rankmesh.protocol.system.SystemMessage.ReadHistory;
 import io.rankmesh.protocol.system.SystemMessage.Subscribe;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
@@ -43,9 +43,9 @@ public final class Subscriptions {
   private final Timers<ControlPlaneCommand> timers;
   private final ControlTransport transport;
   private final Duration timeout;
-  private final Map<ActorRef<WorldUpdate>, Subscription> subscriptions = new LinkedHashMap<>();
-  private final Map<ActorRef<WorldUpdate>, Long> renewedAtNanos = new HashMap<>();
-  private final Set<ActorRef<WorldUpdate>> recorders = new LinkedHashSet<>();
+  private final Map<ActorRef<Notification>, Subscription> subscriptions = new LinkedHashMap<>();
+  private final Map<ActorRef<Notification>, Long> renewedAtNanos = new HashMap<>();
+  private final Set<ActorRef<Notification>> recorders = new LinkedHashSet<>();
   private final SilentCreators creators;
 
   /**
@@ -96,7 +96,7 @@ public final class Subscriptions {
     }
   }
 
-  void renew(ActorRef<WorldUpdate> subscriber) {
+  void renew(ActorRef<Notification> subscriber) {
     creators.renewed(subscriber);
     renewedAtNanos.put(subscriber, AwakeClock.nanos());
     startTimer(subscriber);
@@ -106,26 +106,26 @@ public final class Subscriptions {
    * Returns the time since a world's creator last renewed its subscription; empty if the creator is
    * known to be gone.
    */
-  Optional<Duration> silence(Predicate<ActorRef<WorldUpdate>> isCreator) {
+  Optional<Duration> silence(Predicate<ActorRef<Notification>> isCreator) {
     return renewedAtNanos.entrySet().stream()
         .filter(renewal -> isCreator.test(renewal.getKey()))
         .map(renewal -> AwakeClock.since(renewal.getValue()))
         .findAny();
   }
 
-  private void startTimer(ActorRef<WorldUpdate> subscriber) {
+  private void startTimer(ActorRef<Notification> subscriber) {
     timers.startSingleTimer(subscriber, new SubscriptionExpired(subscriber), timeout);
   }
 
   /** Starts the timer of a subscriber whose subscription has not arrived yet. */
-  void await(ActorRef<WorldUpdate> subscriber) {
+  void await(ActorRef<Notification> subscriber) {
     if (!subscriptions.containsKey(subscriber)) {
       renew(subscriber);
     }
   }
 
   /** Ends the updates until the subscriber renews. Returns false if they had already ended. */
-  boolean remove(ActorRef<WorldUpdate> subscriber) {
+  boolean remove(ActorRef<Notification> subscriber) {
     recorders.remove(subscriber);
     return subscriptions.remove(subscriber) != null;
   }
@@ -141,7 +141,7 @@ public final class Subscriptions {
   }
 
   /** Ends a subscription that has timed out. Probes the subscriber if it owns worlds. */
-  void expire(ActorRef<WorldUpdate> subscriber, boolean isCreator) {
+  void expire(ActorRef<Notification> subscriber, boolean isCreator) {
     remove(subscriber);
     if (isCreator) {
       creators.probe(subscriber);
@@ -178,7 +178,7 @@ public final class Subscriptions {
     subscriptions.keySet().forEach(subscriber -> deliver(subscriber, new MeshShutDown()));
   }
 
-  void tellRecorders(MeshSerializable message) {
+  void tellRecorders(Notification.ForRecorder message) {
     recorders.forEach(recorder -> deliver(recorder, message));
   }
 
@@ -189,12 +189,12 @@ public final class Subscriptions {
   void forward(ReadHistory query) {
     recorders.stream()
         .filter(recorder -> recorder.path().address().hasLocalScope())
-        .forEach(recorder -> recorder.unsafeUpcast().tell(query));
+        .forEach(recorder -> recorder.tell(query));
   }
 
-  private void deliver(ActorRef<WorldUpdate> subscriber, MeshSerializable message) {
+  private void deliver(ActorRef<Notification> subscriber, Notification message) {
     transport
-        .deliver(subscriber.unsafeUpcast(), message)
+        .deliver(subscriber, message)
         .whenComplete(
             (delivered, why) -> {
               if (why != null) {

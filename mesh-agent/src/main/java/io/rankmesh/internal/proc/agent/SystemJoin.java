@@ -32,6 +32,7 @@ public final class SystemJoin {
   private final EpochGuard epochs;
   private final ActorRef<ProcMessage> agent;
   private final ActorRef<ProcAgentCommand> parent;
+  private final ActorRef<Ack> acks;
   private Runnable request; // resent until the reply arrives
   private boolean hasJoined;
 
@@ -45,6 +46,7 @@ public final class SystemJoin {
 
   private SystemJoin(
       ActorContext<Command> context,
+      MessageAdapters<Command> adapters,
       Timers<Command> timers,
       ProcSetup setup,
       Epoch atLeast,
@@ -56,6 +58,7 @@ public final class SystemJoin {
     this.epochs = new EpochGuard(atLeast);
     this.agent = agent;
     this.parent = parent;
+    this.acks = adapters.add(context.getSelf(), Ack.class, ack -> new HostNotified());
     SystemMessage join =
         new SystemMessage.Join(
             setup.proc(),
@@ -67,7 +70,7 @@ public final class SystemJoin {
             ProcLifecycle.MANAGED_BY_SYSTEM,
             setup.host().isPresent(),
             agent,
-            context.getSelf().unsafeUpcast());
+            adapters.add(context.getSelf(), JoinReply.class, Replied::new));
     this.request = () -> setup.controlPlane().tell(join);
   }
 
@@ -83,18 +86,16 @@ public final class SystemJoin {
       Epoch atLeast,
       ActorRef<ProcMessage> agent,
       ActorRef<ProcAgentCommand> parent) {
-    Behavior<Command> behavior =
+    MessageAdapters<Command> adapters = new MessageAdapters<>();
+    return adapters.around(
         Behaviors.setup(
             context -> {
               context.getSelf().tell(new Ask(setup.settings().joinInterval()));
               return Timers.withTimers(
                   timers ->
-                      new SystemJoin(context, timers, setup, atLeast, agent, parent).running());
-            });
-    return MessageAdapters.around(
-        behavior,
-        cases ->
-            cases.match(JoinReply.class, Replied::new).match(Ack.class, ack -> new HostNotified()));
+                      new SystemJoin(context, adapters, timers, setup, atLeast, agent, parent)
+                          .running());
+            }));
   }
 
   private Behavior<Command> running() {
@@ -125,9 +126,7 @@ public final class SystemJoin {
     if (reply instanceof JoinReply.Refused || setup.host().isEmpty()) {
       return Behaviors.stopped();
     }
-    HostMessage ready =
-        new HostMessage.ProcReady(
-            setup.id(), reply.epoch(), agent, context.getSelf().unsafeUpcast());
+    HostMessage ready = new HostMessage.ProcReady(setup.id(), reply.epoch(), agent, acks);
     hasJoined = true;
     request = () -> setup.host().get().tell(ready);
     return onAsk(new Ask(setup.settings().joinInterval()));
