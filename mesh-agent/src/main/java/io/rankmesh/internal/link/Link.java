@@ -225,7 +225,7 @@ public final class Link {
     }
 
     private Behavior<Command> start() {
-      timers.startTimerWithFixedDelay(new Forget(), Links.FORGET_AFTER);
+      timers.startTimerWithFixedDelay(new Forget(), links.forgetAfter);
       return Behaviors.receive(Command.class)
           .onMessage(Posted.class, posted -> onPosted())
           .onMessage(AckMessage.class, this::onAck)
@@ -298,7 +298,7 @@ public final class Link {
     private Behavior<Command> onForget() {
       long now = now();
       long unused =
-          sender.isToLostProc() ? links.settings().echoTtl() : Links.FORGET_AFTER.toNanos();
+          sender.isToLostProc() ? links.settings().echoTtl() : links.forgetAfter.toNanos();
       return !sender.isBusy(now) && links.forget(link, sender.epoch(), unused)
           ? Behaviors.stopped()
           : flush(now);

@@ -149,7 +149,7 @@ final class LinkEndpoint {
   }
 
   private Behavior<Command> start() {
-    timers.startTimerWithFixedDelay(new Forget(), Links.FORGET_AFTER);
+    timers.startTimerWithFixedDelay(new Forget(), links.forgetAfter);
     return Behaviors.receive(Command.class)
         .onMessage(FrameMessage.class, this::onFrame)
         .onMessage(Wake.class, this::onWake)
@@ -280,9 +280,8 @@ final class LinkEndpoint {
    * a new epoch.
    */
   private Behavior<Command> onForget() {
-    long limit = Math.max(Links.FORGET_AFTER.toNanos(), 2 * links.settings().delivery());
     for (Peer peer : List.copyOf(peers.values())) {
-      if (AwakeClock.nanos() - peer.heardAt >= limit) {
+      if (AwakeClock.nanos() - peer.heardAt >= links.forgetAfter.toNanos()) {
         if (peer.receiver.isBusy()) {
           forget(peer);
         } else {

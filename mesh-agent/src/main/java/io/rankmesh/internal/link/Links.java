@@ -69,14 +69,15 @@ public final class Links implements Extension {
   public static final DispatcherSelector SERIALIZATION_DISPATCHER =
       DispatcherSelector.fromConfig("mesh.serialization-dispatcher");
 
-  /** Time after which the state of an unused link is discarded, on either side. */
-  static final Duration FORGET_AFTER = Duration.ofMinutes(10);
-
   private static final Id ID = new Id();
 
   private final SendMemory sendMemory;
   private final ActorSystem<?> system;
   final LongAdder sentBytes = new LongAdder();
+
+  /** Time after which the state of an unused link is discarded, on either side. */
+  final Duration forgetAfter;
+
   private final LinkSettings settings;
   private final long uid;
   private final String self;
@@ -103,6 +104,9 @@ public final class Links implements Extension {
   private Links(ActorSystem<?> system) {
     this.system = system;
     this.settings = settings(system.settings().config());
+    Duration outage =
+        Settings.at(system.settings().config(), "mesh").positiveDuration("tolerated-outage");
+    this.forgetAfter = Duration.ofNanos(Math.max(outage.toNanos(), 2 * settings.delivery()));
     this.sendMemory = new SendMemory(settings);
     this.uid = ((ExtendedActorSystem) Adapter.toClassic(system)).uid(); // as in Akka Cluster
     this.self = system.address().toString();
@@ -172,7 +176,7 @@ public final class Links implements Extension {
     system
         .scheduler()
         .scheduleOnce(
-            FORGET_AFTER, () -> handedOver.remove(proc, incarnation), MeshProps.executor(system));
+            forgetAfter, () -> handedOver.remove(proc, incarnation), MeshProps.executor(system));
   }
 
   /**

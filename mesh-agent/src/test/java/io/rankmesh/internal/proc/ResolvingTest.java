@@ -50,6 +50,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Messages by name to procs whose address is not known yet. */
 class ResolvingTest {
+  private static final String SHORT_OUTAGE = "mesh.tolerated-outage = 100ms";
   private static final AtomicInteger WORLDS = new AtomicInteger();
   private static TestNode here;
   private static TestNode there;
@@ -122,7 +123,7 @@ class ResolvingTest {
       "RT-5: messages that wait for an address or Configure are returned after the delivery "
           + "timeout")
   void waitingMessagesAreReturnedAfterTheTimeout() {
-    try (TestNode hasty = new TestNode(TestNode.SHORT_TIMEOUT)) {
+    try (TestNode hasty = new TestNode(TestNode.SHORT_TIMEOUT, SHORT_OUTAGE)) {
       NodeProc resolving = hasty.proc(world + "[2]");
       NodeProc waiting = new NodeProc(hasty, world + "[3]", ProcMode.CONFIGURED, 1);
       for (NodeProc sender : List.of(resolving, waiting)) {
@@ -141,7 +142,7 @@ class ResolvingTest {
   @Test
   @DisplayName("a message waits for its address for as long as the control plane may be down")
   void aMessageOutlastsTheDeliveryTimeout() {
-    try (TestNode hasty = new TestNode(TestNode.SHORT_TIMEOUT + ", mesh.tolerated-outage = 10m")) {
+    try (TestNode hasty = new TestNode(TestNode.SHORT_TIMEOUT)) {
       NodeProc sender = hasty.proc(world + "[2]");
 
       sender.client().send(port, "1");
@@ -156,7 +157,7 @@ class ResolvingTest {
   @Test
   @DisplayName("the search for a member goes on during an outage of the control plane")
   void aRendezvousOutlastsTheDeliveryTimeout() {
-    try (TestNode hasty = new TestNode(TestNode.SHORT_TIMEOUT)) {
+    try (TestNode hasty = new TestNode(TestNode.SHORT_TIMEOUT, SHORT_OUTAGE)) {
       NodeProc sender = hasty.proc(world + "[2]");
       ProcMessaging messaging = (ProcMessaging) Links.get(hasty.kit.system()).local(sender.id);
       ActorId member = sender.actor("member");

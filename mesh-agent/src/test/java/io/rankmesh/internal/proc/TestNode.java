@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 final class TestNode implements AutoCloseable {
   /** Settings that return messages soon. Only for tests in which no message has to arrive. */
   static final String SHORT_TIMEOUT =
-      "mesh.link { delivery-timeout = 100ms, advanced.echo-ttl = 40ms }, mesh.proc.advanced.retry-interval = 20ms, mesh.tolerated-outage = 100ms";
+      "mesh.link { delivery-timeout = 100ms, advanced.echo-ttl = 40ms }, mesh.proc.advanced.retry-interval = 20ms";
 
   /** Settings for echoes that expire soon. Messages that miss one are resent, not returned. */
   static final String SHORT_ECHO_TTL = "mesh.link.advanced.echo-ttl = 400ms";
