@@ -11,6 +11,7 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.topology.ProcId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -133,7 +134,7 @@ final class MeshSupervision {
   private int recentDeaths(ProcId proc) {
     long now = nanoTime.getAsLong();
     List<Death> recent = deaths.getOrDefault(proc, new ArrayList<>());
-    recent.removeIf(death -> now - death.at() > limit.window().toNanos());
+    recent.removeIf(death -> Duration.ofNanos(now - death.at()).compareTo(limit.window()) > 0);
     return recent.size();
   }
 

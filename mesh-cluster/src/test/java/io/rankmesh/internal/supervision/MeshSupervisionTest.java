@@ -23,6 +23,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The mesh train.a with members on ranks 0 to 2, each started at second 10. */
 class MeshSupervisionTest {
@@ -34,6 +36,8 @@ class MeshSupervisionTest {
       new WorldScript(
           Events.world(
               IntStream.range(0, 8).mapToObj(rank -> Events.proc(rank, 1, Events.ALIVE)).toList()));
+
+  private long nowNanos;
 
   @Test
   @DisplayName("AM-7: each member's failure is reported once, even if its proc is lost later")
@@ -217,17 +221,37 @@ class MeshSupervisionTest {
     assertThat(mesh.afterFailures()).isEqualTo(Next.STOP_REST);
   }
 
+  @ParameterizedTest
+  @CsvSource({"PT5M, PT5M, STOP_REST", "PT5M, PT5M1S, CONTINUE", "P365000D, P365D, STOP_REST"})
+  @DisplayName("AM-7: only the failures within the window count toward the restart limit")
+  void oldFailuresDoNotCount(Duration window, Duration between, Next next) {
+    MeshSupervision mesh = mesh(FailurePolicy.REPLACE_RANK, new Restarts(1, window));
+    changed(mesh, List.of(lost(0, KILLED)));
+    changed(mesh, List.of(Events.joined(0, 2)));
+    mesh.takeDue();
+    mesh.restarted(new MeshMember(rank(0).actor("a", 0), at(10), 2));
+
+    nowNanos += between.toNanos();
+    changed(mesh, List.of(lost(0, KILLED)));
+
+    assertThat(mesh.afterFailures()).isEqualTo(next);
+  }
+
   private List<MemberFailure> changed(MeshSupervision mesh, List<WorldEvent.Change> events) {
     events.forEach(world::apply);
     return mesh.observe(world.state(), IntStream.range(0, 8));
   }
 
   private MeshSupervision mesh(FailurePolicy policy) {
+    return mesh(policy, LIMIT);
+  }
+
+  private MeshSupervision mesh(FailurePolicy policy, Restarts limit) {
     List<MeshMember> members =
         IntStream.range(0, 3)
             .mapToObj(i -> new MeshMember(rank(i).actor("a", 0), at(10), 1))
             .toList();
-    return new MeshSupervision("train.a", world.state(), policy, members, LIMIT, () -> 0);
+    return new MeshSupervision("train.a", world.state(), policy, members, limit, () -> nowNanos);
   }
 
   private static Instant at(long second) {

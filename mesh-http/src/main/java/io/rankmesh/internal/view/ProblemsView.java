@@ -1,5 +1,7 @@
 package io.rankmesh.internal.view;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.RankFailure.FailureGroup;
 import io.rankmesh.admin.StackTrace;
@@ -105,7 +107,8 @@ public record ProblemsView(
             .restarts()
             .map(
                 restarts ->
-                    new Restarts(restarts.used(), restarts.max(), restarts.window().toMillis())),
+                    new Restarts(
+                        restarts.used(), restarts.max(), MILLISECONDS.convert(restarts.window()))),
         withoutHost,
         hostProblems(problems),
         problems.keptUntil());
