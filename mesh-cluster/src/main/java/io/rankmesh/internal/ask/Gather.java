@@ -13,6 +13,7 @@ import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldWatch;
+import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.messaging.Outbox;
@@ -111,7 +112,8 @@ public final class Gather<R> implements WorldWatch.Listener {
       Request<R, ?> request,
       CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> settled) {
     this.system = system;
-    this.threads = MeshProps.executor(system);
+    this.threads =
+        request.sink().callsApplication() ? Callbacks.threads() : MeshProps.executor(system);
     this.timing = timing;
     this.settled = settled;
     this.state = new GatherState<>(request, new PayloadCodec(system));
@@ -127,7 +129,10 @@ public final class Gather<R> implements WorldWatch.Listener {
           world, request); // the outbox names the cause, and a diagnosis would outlast the timeout
     }
     FailureDiagnosis diagnosis = new FailureDiagnosis(world, request.recipients());
-    return send(world, request).thenCompose(diagnosis::of).thenApply(request.sink()::result);
+    Executor threads = request.sink().callsApplication() ? Callbacks.threads() : Runnable::run;
+    return send(world, request)
+        .thenCompose(diagnosis::of)
+        .thenApplyAsync(request.sink()::result, threads);
   }
 
   /** Sends a request like {@link #ask}, without diagnosing failures. */

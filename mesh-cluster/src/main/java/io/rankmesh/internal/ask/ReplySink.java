@@ -29,6 +29,11 @@ public interface ReplySink<R, T> {
    */
   T result(Map<Integer, Reply.Failure<R>> explained);
 
+  /** Returns true if the other methods run code of the application, which may block. */
+  default boolean callsApplication() {
+    return false;
+  }
+
   /** Collects all replies. */
   static <R> ReplySink<R, Gathered<R>> gather(int size) {
     @SuppressWarnings("unchecked")
@@ -56,6 +61,11 @@ public interface ReplySink<R, T> {
       }
 
       @Override
+      public boolean callsApplication() {
+        return true;
+      }
+
+      @Override
       public Done result(Map<Integer, Reply.Failure<R>> explained) {
         return Done.getInstance();
       }
@@ -80,6 +90,11 @@ public interface ReplySink<R, T> {
         } else {
           tree.add(position, ((Reply.Value<R>) reply).value());
         }
+      }
+
+      @Override
+      public boolean callsApplication() {
+        return true;
       }
 
       @Override

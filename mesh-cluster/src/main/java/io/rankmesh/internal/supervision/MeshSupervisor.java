@@ -32,6 +32,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
@@ -119,6 +120,7 @@ public final class MeshSupervisor {
       ActorContext<Command> context,
       Timers<Command> timers,
       Settings settings,
+      Executor threads,
       CompletableFuture<MeshFailure> failure,
       CompletableFuture<Done> terminated) {
     context.setLoggerName(MeshSupervisor.class);
@@ -131,7 +133,7 @@ public final class MeshSupervisor {
     this.failure = failure;
     this.terminated = terminated;
     this.calls = settings.calls();
-    this.callbacks = new Callbacks(context.getExecutionContext());
+    this.callbacks = new Callbacks(threads);
     this.failureListener = settings.ownership().failureListener();
     this.keepalive = calls.keepalive();
     FailurePolicy policy = settings.ownership().policy();
@@ -149,24 +151,25 @@ public final class MeshSupervisor {
   static SupervisorHandle start(MemberSpawner spawner, Settings settings) {
     CompletableFuture<MeshFailure> failure = new CompletableFuture<>();
     CompletableFuture<Done> terminated = new CompletableFuture<>();
-    ActorRef<Command> ref =
-        spawner
-            .world()
-            .controlPlaneClient()
-            .start(create(settings, failure, terminated), "supervisor");
+    // Within the actor, the listeners get the class loader of the ActorSystem.
+    Behavior<Command> behavior =
+        Behaviors.setup(context -> create(settings, Callbacks.threads(), failure, terminated));
+    ActorRef<Command> ref = spawner.world().controlPlaneClient().start(behavior, "supervisor");
     return new SupervisorHandle(spawner, ref, failure, terminated);
   }
 
   /** Creates the behavior. It completes the futures as {@link SupervisorHandle} describes. */
   static Behavior<Command> create(
       Settings settings,
+      Executor threads,
       CompletableFuture<MeshFailure> failure,
       CompletableFuture<Done> terminated) {
     return Behaviors.setup(
         context ->
             Timers.withTimers(
                 timers ->
-                    new MeshSupervisor(context, timers, settings, failure, terminated).start()));
+                    new MeshSupervisor(context, timers, settings, threads, failure, terminated)
+                        .start()));
   }
 
   private Behavior<Command> start() {

@@ -97,6 +97,7 @@ public final class SupervisedMesh {
             RETRY,
             watch,
             new Calls()),
+        Runnable::run,
         failure,
         new CompletableFuture<>());
   }
