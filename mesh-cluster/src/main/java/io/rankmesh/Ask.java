@@ -7,6 +7,7 @@ import io.rankmesh.internal.ask.Gather;
 import io.rankmesh.internal.ask.ReplySink;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
+import io.rankmesh.topology.ValueMesh;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -75,12 +76,12 @@ public final class Ask<R> {
       throw new IllegalStateException(
           mesh + " has " + mesh.size() + " members: choose one with at(rank)");
     }
-    return gather().thenApply(gathered -> gathered.valuesOrThrow().get(0));
+    return Callbacks.forCaller(values().thenApply(values -> values.get(0)));
   }
 
   /** Collects the reply or failure of every member. */
   public CompletableFuture<Gathered<R>> gather() {
-    return ask(ReplySink.gather(mesh.size()));
+    return Callbacks.forCaller(ask(ReplySink.gather(mesh.size())));
   }
 
   /**
@@ -91,7 +92,7 @@ public final class Ask<R> {
    * @return fails with any exception that the consumer throws
    */
   public CompletableFuture<Done> stream(ReplyConsumer<R> consumer) {
-    return ask(ReplySink.stream(consumer));
+    return Callbacks.forCaller(ask(ReplySink.stream(consumer)));
   }
 
   /**
@@ -107,7 +108,7 @@ public final class Ask<R> {
    * @return fails with any exception that {@code op} throws
    */
   public CompletableFuture<Reduced<R>> reduce(R identity, BinaryOperator<R> op) {
-    return ask(ReplySink.reduce(identity, op));
+    return Callbacks.forCaller(ask(ReplySink.reduce(identity, op)));
   }
 
   /**
@@ -117,25 +118,23 @@ public final class Ask<R> {
    *     members and the reasons.
    */
   public CompletableFuture<Done> barrier() {
-    return gather()
-        .thenApply(
-            gathered -> {
-              gathered.valuesOrThrow();
-              return Done.getInstance();
-            });
+    return Callbacks.forCaller(values().thenApply(values -> Done.getInstance()));
+  }
+
+  private CompletableFuture<ValueMesh<R>> values() {
+    return ask(ReplySink.gather(mesh.size())).thenApply(Gathered::valuesOrThrow);
   }
 
   private <T> CompletableFuture<T> ask(ReplySink<R, T> sink) {
-    return Callbacks.forCaller(
-        Gather.ask(
-            mesh.world(),
-            new Gather.Request<>(
-                mesh.recipients(),
-                messages,
-                timeout,
-                idleTimeout.orElse(timeout),
-                LocalProcs.currentActor(),
-                sink)));
+    return Gather.ask(
+        mesh.world(),
+        new Gather.Request<>(
+            mesh.recipients(),
+            messages,
+            timeout,
+            idleTimeout.orElse(timeout),
+            LocalProcs.currentActor(),
+            sink));
   }
 
   /** Receives replies as they arrive. Called with one reply at a time. */

@@ -21,8 +21,8 @@ public final class EventSubscription implements AutoCloseable {
   static CompletableFuture<EventSubscription> whenEstablished(
       CompletableFuture<Done> established, CompletableFuture<Done> terminated, Runnable close) {
     CompletableFuture<EventSubscription> result =
-        Callbacks.forCaller(established.copy())
-            .thenApply(done -> new EventSubscription(close, terminated));
+        Callbacks.forCaller(
+            established.thenApply(done -> new EventSubscription(close, terminated)));
     result.whenComplete(
         (subscription, failure) -> {
           if (failure != null) {

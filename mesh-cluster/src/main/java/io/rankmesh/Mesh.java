@@ -200,8 +200,9 @@ public final class Mesh implements Extension, AutoCloseable {
    * #attach(ActorSystem, List)} do. The client looks the source up again while no node responds.
    */
   public static CompletableFuture<Mesh> attach(ActorSystem<?> system, String source) {
-    return discover(system, source)
-        .thenCompose(found -> attach(system, found, Optional.of(AddressSource.parse(source))));
+    return Callbacks.forCaller(
+        discover(system, source)
+            .thenCompose(found -> attach(system, found, Optional.of(AddressSource.parse(source)))));
   }
 
   private static CompletableFuture<Mesh> attach(

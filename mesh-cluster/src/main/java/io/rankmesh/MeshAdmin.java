@@ -34,7 +34,6 @@ import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.HistoryQuery;
 import io.rankmesh.protocol.system.HistoryQuery.HistoryReply;
 import io.rankmesh.protocol.system.SystemMessage.StopScope;
-import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
@@ -147,21 +146,23 @@ public final class MeshAdmin {
    * from the history, so no host or rank is contacted. Proc labels are ignored.
    */
   public CompletableFuture<List<WorldUsage>> usage(SnapshotFilter filter) {
-    if (filter.worldLabels().equals(Labels.none())) {
-      return Callbacks.forCaller(
-          client
-              .history(new HistoryQuery.AllUsage(filter.worlds()), HistoryReply.Usages.class)
-              .thenApply(HistoryReply.Usages::worlds));
-    }
     return Callbacks.forCaller(
-        client
-            .snapshot(filter)
-            .thenApply(system -> system.worlds().stream().map(WorldSnapshot::world).toList())
-            .thenCompose(
-                names ->
-                    names.isEmpty()
-                        ? CompletableFuture.completedFuture(List.of())
-                        : usage(new SnapshotFilter(names, Labels.none(), Labels.none()))));
+        filter.worldLabels().isEmpty()
+            ? usageOf(filter.worlds())
+            : client
+                .snapshot(filter)
+                .thenApply(system -> system.worlds().stream().map(WorldSnapshot::world).toList())
+                .thenCompose(
+                    names ->
+                        names.isEmpty()
+                            ? CompletableFuture.completedFuture(List.of())
+                            : usageOf(names)));
+  }
+
+  private CompletableFuture<List<WorldUsage>> usageOf(List<WorldId> worlds) {
+    return client
+        .history(new HistoryQuery.AllUsage(worlds), HistoryReply.Usages.class)
+        .thenApply(HistoryReply.Usages::worlds);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.rankmesh.bootstrap;
 import akka.actor.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import io.rankmesh.Mesh;
+import io.rankmesh.internal.concurrent.Callbacks;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -27,6 +28,6 @@ public final class MeshReady implements Supplier<CompletionStage<Boolean>> {
     if (latest.isDone()) {
       latest = mesh.admin().isReady();
     }
-    return latest.copy();
+    return Callbacks.forCaller(latest.copy());
   }
 }

@@ -31,7 +31,6 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -186,8 +185,7 @@ public final class Compute {
               + ": the job has a checkpoint timeout, but no directory; add withCheckpoints(directory)");
     }
     Prepared prepared = prepare(function);
-    CompletableFuture<T> result =
-        prepared.closure().isOfShell() ? new ShellFuture<>() : new CompletableFuture<>();
+    CompletableFuture<T> result = new CompletableFuture<>();
     Closure closure = prepared.closure().offer(ranks.system());
     var spec =
         new JobMember.Spec(UUID.randomUUID().toString(), closure, hasResult, location(prepared));
@@ -198,19 +196,19 @@ public final class Compute {
             job,
             ranks
                 + ": the mesh is closing before a job has finished; wait for its future, such as with join()");
-    Executor callbacks = Callbacks.threads();
-    job.thenApplyAsync(results -> read.apply(prepared.codec(), results), callbacks)
-        .whenCompleteAsync(
+    job.thenApplyAsync(results -> read.apply(prepared.codec(), results), Callbacks.threads())
+        .whenComplete(
             (value, failure) -> {
               if (failure == null) {
                 result.complete(value);
               } else {
                 result.completeExceptionally(Throwables.unwrap(failure));
               }
-            },
-            callbacks);
+            });
     Futures.always(result, () -> job.cancel(false));
-    return result;
+    return prepared.closure().isOfShell()
+        ? Callbacks.forCaller(result, new ShellFuture<>())
+        : Callbacks.forCaller(result);
   }
 
   /**
@@ -270,7 +268,7 @@ public final class Compute {
    * A future that cancels its job when the wait for it is interrupted. After Ctrl-C in JShell, the
    * user usually has no reference with which to cancel the job.
    */
-  private static final class ShellFuture<T> extends CompletableFuture<T> {
+  private static final class ShellFuture<T> extends Callbacks.CallerFuture<T> {
     @Override
     public T get() throws InterruptedException, ExecutionException {
       try {

@@ -11,6 +11,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.feed.EventFeed;
 import io.rankmesh.internal.feed.ReplyCache;
@@ -113,7 +114,7 @@ public final class MeshMetrics implements MeterBinder, AutoCloseable {
    * @return completes within {@code mesh.metrics.timeout}, even if the mesh does not reply
    */
   public CompletableFuture<Done> refresh() {
-    return refresh.get();
+    return Callbacks.forCaller(refresh.get());
   }
 
   private CompletableFuture<Done> read() {

@@ -3,16 +3,12 @@ package io.rankmesh.internal.link;
 import akka.Done;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableException;
-import io.rankmesh.internal.concurrent.Callbacks;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * The futures of the messages whose senders wait for the outcome. They complete as {@link
- * Callbacks}, never on a link's thread or under a lock. Thread-safe.
- */
+/** The futures of the messages whose senders wait for the outcome. Thread-safe. */
 @SuppressWarnings("UndefinedEquals") // futures are compared by identity
 public final class PendingOutcomes {
 
@@ -40,22 +36,18 @@ public final class PendingOutcomes {
     if (isTerminated) {
       return;
     }
-    Callbacks.threads()
-        .execute(
-            () -> {
-              pending.remove(outcome);
-              if (returned.isEmpty()) {
-                outcome.complete(Done.getInstance());
-              } else {
-                outcome.completeExceptionally(new UndeliverableException(returned));
-              }
-            });
+    pending.remove(outcome);
+    if (returned.isEmpty()) {
+      outcome.complete(Done.getInstance());
+    } else {
+      outcome.completeExceptionally(new UndeliverableException(returned));
+    }
   }
 
   /** Fails all futures. */
   void terminate() {
     isTerminated = true;
-    pending.forEach(outcome -> Callbacks.threads().execute(() -> abandon(outcome)));
+    pending.forEach(this::abandon);
   }
 
   private void abandon(CompletableFuture<Done> outcome) {

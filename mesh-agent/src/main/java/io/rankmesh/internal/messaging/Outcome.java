@@ -2,6 +2,7 @@ package io.rankmesh.internal.messaging;
 
 import akka.Done;
 import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.link.PendingOutcomes;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.protocol.routing.ReturnedMessage;
@@ -42,7 +43,7 @@ public final class Outcome implements Outgoing.Listener {
    * any envelope was returned.
    */
   public CompletableFuture<Done> future() {
-    return future;
+    return Callbacks.forCaller(future);
   }
 
   @Override

@@ -47,12 +47,12 @@ public final class Background {
    * common pool, even those of {@code thenApply}.
    */
   public static <T> CompletableFuture<T> fromAkka(CompletionStage<T> stage) {
-    return copy(stage, EXECUTOR);
+    return copy(stage, new CompletableFuture<>(), EXECUTOR);
   }
 
-  /** Returns a future that the executor completes with the outcome of the stage. */
-  static <T> CompletableFuture<T> copy(CompletionStage<T> stage, Executor executor) {
-    CompletableFuture<T> copy = new CompletableFuture<>();
+  /** Lets the executor complete the copy with the outcome of the stage, and returns the copy. */
+  static <T> CompletableFuture<T> copy(
+      CompletionStage<T> stage, CompletableFuture<T> copy, Executor executor) {
     stage.handleAsync(
         (value, failure) ->
             failure == null ? copy.complete(value) : copy.completeExceptionally(failure),

@@ -19,6 +19,14 @@ public final class Callbacks implements Executor {
   private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
   private final AtomicInteger unfinished = new AtomicInteger();
 
+  /**
+   * The result of {@link #forCaller}, which each method of the API returns as it is. A stage that
+   * is derived from it does not have this type, because another thread may complete that stage.
+   */
+  public static class CallerFuture<T> extends CompletableFuture<T> {
+    protected CallerFuture() {}
+  }
+
   /** Creates a queue of callbacks on an executor that adds threads for the blocked ones. */
   public Callbacks(Executor threads) {
     this.threads = threads;
@@ -45,7 +53,13 @@ public final class Callbacks implements Executor {
    * cancelled.
    */
   public static <T> CompletableFuture<T> forCaller(CompletableFuture<T> future) {
-    CompletableFuture<T> copy = Background.copy(future, threads());
+    return forCaller(future, new CallerFuture<>());
+  }
+
+  /** Like {@link #forCaller(CompletableFuture)}, with a new instance of a subclass as the copy. */
+  public static <T> CompletableFuture<T> forCaller(
+      CompletableFuture<T> future, CallerFuture<T> copy) {
+    Background.copy(future, copy, threads());
     Futures.always(copy, () -> future.cancel(false));
     return copy;
   }

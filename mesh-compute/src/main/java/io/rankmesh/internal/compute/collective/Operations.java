@@ -1,6 +1,7 @@
 package io.rankmesh.internal.compute.collective;
 
 import io.rankmesh.actor.ActorRuntime;
+import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.error.Throwables;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -46,7 +47,7 @@ public final class Operations {
     } else if (isFirst) {
       start(operation);
     }
-    return operation.result().copy();
+    return Callbacks.forCaller(operation.result().copy());
   }
 
   private synchronized boolean add(Operation<?> operation) {
