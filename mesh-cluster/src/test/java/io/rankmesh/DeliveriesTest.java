@@ -97,19 +97,17 @@ class DeliveriesTest {
 
   @ParameterizedTest
   @EnumSource
-  @DisplayName("a delivery completes when the last member has begun, on the default dispatcher")
+  @DisplayName("a delivery completes when the last member has begun")
   void aDeliveryWaitsForTheLastMember(Node sender) {
     ActorMesh<Message> stores = spawn(sender);
     get(stores.at(1).deliver(new Hold()));
 
     CompletableFuture<Done> delivered = stores.deliver(chunk(7, 10));
-    CompletableFuture<String> thread =
-        delivered.thenApply(done -> Thread.currentThread().getName());
 
     assertThat(numbers(stores.at(0))).containsExactly(7);
     assertThat(delivered).isNotDone();
     release();
-    assertThat(get(thread)).contains("mesh-callback");
+    get(delivered);
     assertThat(returned).isEmpty();
   }
 

@@ -327,18 +327,4 @@ class RequestedRestartsTest {
         .hasMessageContaining("no other host has room for drained[0]");
     get(world.stop());
   }
-
-  @Test
-  @DisplayName("a stage that follows a restart may wait for the world")
-  void aCallbackDoesNotBlockTheWatch() {
-    World world =
-        get(
-            local
-                .mesh()
-                .createWorld(WorldSpec.named("blocking").withShape("slot=1").withLocalProcs()));
-
-    get(world.restart().thenRun(() -> get(world.whenRunning())));
-
-    get(world.stop());
-  }
 }

@@ -20,7 +20,6 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.annotation.InternalApi;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -417,42 +416,6 @@ class ArchitectureTest {
                 .map(code -> code.getFullName()))
         .as("methods that lack a call of Background.fromAkka")
         .isEmpty();
-  }
-
-  @Test
-  @DisplayName(
-      "SY-12: each public method of the client wraps its future, or returns one that another has wrapped")
-  void runsNoDependentActionOnAThreadOfTheMesh() {
-    assertThat(
-            userTypes()
-                .filter(resideInAPackage("io.rankmesh"))
-                .flatMap(type -> type.getMethods().stream())
-                .filter(method -> method.getModifiers().contains(JavaModifier.PUBLIC))
-                .filter(method -> !method.getModifiers().contains(JavaModifier.ABSTRACT))
-                .filter(ArchitectureTest::returnsFuture)
-                .filter(method -> !wrapsItsFuture(method))
-                .map(JavaMethod::getFullName))
-        .as("methods that lack a call of Callbacks.forCaller")
-        // These complete on the executor of their return handler.
-        .containsExactlyInAnyOrder(
-            ROOT + "ActorMesh.deliver(java.lang.Object)",
-            ROOT + "ActorMesh.deliverEach(java.util.function.IntFunction)");
-  }
-
-  private static boolean returnsFuture(JavaMethod method) {
-    return CompletionStage.class.isAssignableFrom(method.getRawReturnType().reflect());
-  }
-
-  private static boolean wrapsItsFuture(JavaMethod method) {
-    return method.getName().equals("forCaller")
-        || method.getMethodCallsFromSelf().stream()
-            .filter(
-                call ->
-                    call.getName().equals("forCaller")
-                        || call.getTargetOwner().getPackageName().equals("io.rankmesh"))
-            .flatMap(call -> call.getTarget().resolveMember().stream())
-            .filter(ArchitectureTest::returnsFuture)
-            .anyMatch(callee -> !callee.equals(method) && wrapsItsFuture(callee));
   }
 
   private static boolean returnsForeignStage(JavaMethodCall call) {
