@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -124,7 +125,8 @@ class ApplicationClassPathTest {
   void deletesUnpackedFilesThatWereNotUsedForAMonth() throws IOException {
     Path used = unpacked("1a2b", "used.jar");
     Path old = unpacked("3c4d", "old.jar");
-    Files.setLastModifiedTime(old, FileTime.from(Instant.EPOCH));
+    Files.setLastModifiedTime(used, FileTime.from(Instant.now().minus(Duration.ofDays(29))));
+    Files.setLastModifiedTime(old, FileTime.from(Instant.now().minus(Duration.ofDays(31))));
 
     files(nestedLibrary());
 

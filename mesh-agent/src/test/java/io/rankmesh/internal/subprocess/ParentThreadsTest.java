@@ -2,6 +2,7 @@ package io.rankmesh.internal.subprocess;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import io.rankmesh.internal.shell.ShellCommand;
 import io.rankmesh.testing.Prerequisites;
@@ -14,6 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -63,6 +66,14 @@ class ParentThreadsTest {
     Process child = new ProcessBuilder(launch.command()).start();
 
     assertThat(child.getInputStream()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("an idle thread never ends, because the kernel would kill its children")
+  void anIdleThreadNeverEnds() {
+    assertThat(new ParentThreads(Waiting.LIMIT))
+        .extracting("threads", type(ThreadPoolExecutor.class))
+        .returns(Long.MAX_VALUE, threads -> threads.getKeepAliveTime(TimeUnit.NANOSECONDS));
   }
 
   @Test

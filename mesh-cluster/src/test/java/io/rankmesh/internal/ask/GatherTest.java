@@ -36,6 +36,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class GatherTest {
@@ -242,6 +243,17 @@ class GatherTest {
     answer(1);
 
     assertThat(values()).containsExactly("0", "1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PT5M, true", "PT5M1S, false"})
+  @DisplayName("PA-27: a planned stop waits for a reply unless it may take over five minutes")
+  void aLongRunningAskHoldsUpNoStop(Duration limit, boolean isOwed) {
+    timeout = AskTimeout.fixed(limit);
+    gather();
+    members.get(0).probe.receiveMessage();
+
+    assertThat(members.get(0).owesReply()).isEqualTo(isOwed);
   }
 
   @Test

@@ -53,6 +53,10 @@ final class ProbeProc<M> implements LinkedProc {
         List.of());
   }
 
+  boolean owesReply() {
+    return inbox.owesReply();
+  }
+
   /** Ends the actor. */
   void close() {
     inbox.close(Optional.empty());

@@ -15,6 +15,8 @@ import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -110,6 +112,20 @@ class DistributedWorldStoreTest {
       assertThat(get(nodes.refusal)).startsWith("its store " + store(1) + " belongs to mesh ");
       nodes.removeOthers(0);
       get(nodes.store(0).save(epoch, List.of(TRAIN)));
+    }
+  }
+
+  @Test
+  @DisplayName("the record of a terminated world is kept for an hour, and others for ever")
+  void onlyOldTombstonesAreForgotten() {
+    WorldRecord recent = Records.ended("recent", Instant.now().minus(Duration.ofMinutes(50)));
+    WorldRecord old = Records.ended("old", Instant.now().minus(Duration.ofMinutes(70)));
+    try (StoreNodes nodes = new StoreNodes(1, node -> Map.of("mesh.control-plane-nodes", 1))) {
+      Epoch epoch = get(nodes.store(0).takeOver()).epoch();
+
+      get(nodes.store(0).save(epoch, List.of(TRAIN, recent, old)));
+
+      assertThat(get(nodes.store(0).takeOver()).worlds()).containsExactlyInAnyOrder(TRAIN, recent);
     }
   }
 

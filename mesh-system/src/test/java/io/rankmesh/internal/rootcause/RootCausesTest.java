@@ -23,6 +23,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cause among the failures of a world. */
@@ -221,18 +222,32 @@ class RootCausesTest {
     assertThat(problems.problems().get(0).more()).isEqualTo(1);
   }
 
-  @Test
-  @DisplayName("an actor that failed long ago does not explain the end of a process")
-  void anOldFailureOfAnActorComesLast() {
+  @ParameterizedTest
+  @CsvSource({"60000, 4", "60001, 1"})
+  @DisplayName("a lost host explains the errors about peers of the minute before")
+  void aLostHostExplainsNoOldError(long lostAt, int firstRank) {
+    WorldProblems problems =
+        RootCauses.of(
+            List.of(
+                exited(1, 0, "java.io.IOException: Broken pipe"),
+                lost(4, new ProcHealth.Expired(), lostAt)));
+
+    assertThat(problems.first().orElseThrow().rank()).isEqualTo(firstRank);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60000, 0, 1", "60001, 1, 0"})
+  @DisplayName("an actor that failed over a minute ago does not explain the end of a process")
+  void anOldFailureOfAnActorComesLast(long killedAt, int firstRank, int secondRank) {
     WorldProblems problems =
         RootCauses.of(
             List.of(
                 actorFailed(0, 0, "java.lang.Error: replaced since"),
-                lost(1, killed(new ProcExit.Outcome.Signaled(9), ""), 3_600_000)));
+                lost(1, killed(new ProcExit.Outcome.Signaled(9), ""), killedAt)));
 
     assertThat(problems.problems())
         .extracting(problem -> problem.first().rank())
-        .containsExactly(1, 0);
+        .containsExactly(firstRank, secondRank);
   }
 
   @ParameterizedTest
