@@ -14,6 +14,7 @@ import io.rankmesh.internal.client.UnfinishedWork;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.downing.Leases;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -197,7 +198,8 @@ public final class LocalMesh implements AutoCloseable {
     if (!mesh.whenTerminated().isDone()) {
       UnfinishedWork.get(system()).warn();
       try {
-        mesh.admin().shutdown().join();
+        // A control plane that is already stopping may not reply.
+        CompletableFuture.anyOf(mesh.admin().shutdown(), mesh.whenTerminated()).join();
       } catch (CompletionException e) {
         LOG.warn("the mesh did not stop gracefully: {}", e.getMessage());
       }

@@ -31,4 +31,14 @@ class LocalMeshTest {
     }
     assertThat(store).isEmptyDirectory();
   }
+
+  @Test
+  void closesAMeshThatHasJustBeenShutDown() {
+    Config patient = ConfigFactory.parseString("mesh.client.control-plane-timeout = 1h");
+    LocalMesh local = LocalMesh.start(1, patient.withFallback(ConfigFactory.defaultApplication()));
+
+    get(local.mesh().admin().shutdown().thenRun(local::close));
+
+    assertThat(local.system().getWhenTerminated().toCompletableFuture()).isDone();
+  }
 }
