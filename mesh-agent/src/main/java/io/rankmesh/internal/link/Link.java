@@ -225,7 +225,7 @@ public final class Link {
     }
 
     private Behavior<Command> start() {
-      timers.startTimerWithFixedDelay(new Forget(), links.forgetAfter);
+      timers.startTimerWithFixedDelay(new Forget(), links.forgetInterval);
       return Behaviors.receive(Command.class)
           .onMessage(Posted.class, posted -> onPosted())
           .onMessage(AckMessage.class, this::onAck)

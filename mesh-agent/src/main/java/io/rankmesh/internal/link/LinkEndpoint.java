@@ -149,7 +149,7 @@ final class LinkEndpoint {
   }
 
   private Behavior<Command> start() {
-    timers.startTimerWithFixedDelay(new Forget(), links.forgetAfter);
+    timers.startTimerWithFixedDelay(new Forget(), links.forgetInterval);
     return Behaviors.receive(Command.class)
         .onMessage(FrameMessage.class, this::onFrame)
         .onMessage(Wake.class, this::onWake)

@@ -39,6 +39,7 @@ import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,9 @@ public final class Links implements Extension {
   /** Time after which the state of an unused link is discarded, on either side. */
   final Duration forgetAfter;
 
+  /** Interval of the search for unused links. Those to lost procs are discarded at the next one. */
+  final Duration forgetInterval;
+
   private final LinkSettings settings;
   private final long uid;
   private final String self;
@@ -107,6 +111,7 @@ public final class Links implements Extension {
     Duration outage =
         Settings.at(system.settings().config(), "mesh").positiveDuration("tolerated-outage");
     this.forgetAfter = Duration.ofNanos(Math.max(outage.toNanos(), 2 * settings.delivery()));
+    this.forgetInterval = Collections.min(List.of(forgetAfter, Duration.ofMinutes(10)));
     this.sendMemory = new SendMemory(settings);
     this.uid = ((ExtendedActorSystem) Adapter.toClassic(system)).uid(); // as in Akka Cluster
     this.self = system.address().toString();

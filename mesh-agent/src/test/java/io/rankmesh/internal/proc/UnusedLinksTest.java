@@ -14,11 +14,14 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that discard what they have not used for four seconds. */
+/**
+ * Nodes that discard what they have not used for twenty seconds. That outlasts a stall of the
+ * machine.
+ */
 @Tag("slow")
 class UnusedLinksTest {
   private static final String FORGETFUL =
-      "mesh.tolerated-outage = 4s, mesh.link { delivery-timeout = 2s, advanced.echo-ttl = 800ms }";
+      "mesh.tolerated-outage = 20s, mesh.link { delivery-timeout = 10s, advanced.echo-ttl = 4s }";
 
   @AutoClose private final TestNode here = new TestNode(FORGETFUL);
   @AutoClose private final TestNode busy = new TestNode(FORGETFUL);
