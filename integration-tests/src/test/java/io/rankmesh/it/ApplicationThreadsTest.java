@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Sink;
@@ -298,6 +297,8 @@ class ApplicationThreadsTest {
                     .getType()
                     .getTypeName()
                     .matches(".*(CompletableFuture|CompletionStage).*"))
+        // An AsyncCommunicator uses threads of its actor, so that the output keeps its rank.
+        .filter(code -> code.getDeclaringClass() != AsyncCommunicator.class)
         .sorted(comparing(code -> last.indexOf(code.getName())))
         .map(code -> dynamicTest(name(code), () -> check((Method) code, samples)))
         .onClose(() -> get(mesh.whenTerminated()));
@@ -316,7 +317,7 @@ class ApplicationThreadsTest {
     Object future = result instanceof Sink ? send((Sink<Ping, ?>) result) : result;
 
     assertThat(future).as("the result of %s", method).isInstanceOf(CallerFuture.class);
-    if (!method.getName().matches("whenTerminated|whenFailed|exits|receive|receiveAny")) {
+    if (!method.getName().matches("whenTerminated|whenFailed|exits")) {
       get(method.toString(), ((CompletionStage<?>) future).handle((value, failure) -> failure));
     }
   }
@@ -332,9 +333,7 @@ class ApplicationThreadsTest {
         Duration.ofSeconds(1),
         String.class,
         new byte[1],
-        new int[] {1},
         directory.resolve("backup"),
-        Op.SUM,
         Signal.CONT,
         ECHO,
         Ownership.continueOnFailure(),
@@ -355,7 +354,6 @@ class ApplicationThreadsTest {
         get(mesh.events(SnapshotFilter.all(), event -> {})),
         get(mesh.admin().receiveOutput("nobody", output -> {})),
         get(mesh.admin().input(program.id().proc(0))),
-        AsyncCommunicator.open(nodeOf(member), member, "peers"),
         MeshMetrics.onDemand(mesh),
         new MeshReady(mesh.system().classicSystem()),
         (Consumer<?>) any -> {},
@@ -388,14 +386,6 @@ class ApplicationThreadsTest {
         .filter(type::isInstance)
         .findFirst()
         .orElseThrow(() -> new AssertionError("add a sample of " + type));
-  }
-
-  private ActorSystem<?> nodeOf(SpawnContext member) {
-    String address = world.procs().get(member.rank()).node();
-    return testMesh.nodes().stream()
-        .filter(node -> node.address().toString().equals(address))
-        .findFirst()
-        .orElseThrow();
   }
 
   /** The body of a callback, which notes the thread of its first call. */

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks a node's running jobs and handlers of undeliverable messages. Closing the mesh warns of
- * those jobs, and waits for the handlers.
+ * Tracks a node's running jobs and handlers: return handlers and the listeners of owners. Closing
+ * the mesh warns of those jobs, and waits for the handlers.
  */
 public final class UnfinishedWork implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(UnfinishedWork.class);
@@ -65,10 +65,7 @@ public final class UnfinishedWork implements Extension {
         .forEach(work -> Optional.ofNullable(warnings.remove(work)).ifPresent(LOG::warn));
   }
 
-  /**
-   * Returns a serial executor for one handler of undeliverable messages. {@link #awaitHandlers}
-   * waits for its tasks.
-   */
+  /** Returns a serial executor for one handler. {@link #awaitHandlers} waits for its tasks. */
   public Executor newHandlerQueue() {
     Executor threads = Callbacks.threads();
     return new Callbacks(
@@ -79,10 +76,7 @@ public final class UnfinishedWork implements Extension {
         });
   }
 
-  /**
-   * Blocks until the handlers of undeliverable messages have processed their queues. Gives up with
-   * a warning after 10 s.
-   */
+  /** Blocks until the handlers have processed their queues. Gives up with a warning after 10 s. */
   public void awaitHandlers() {
 
     CompletableFuture<Boolean> haveEnded =
@@ -93,7 +87,7 @@ public final class UnfinishedWork implements Extension {
     if (!Background.completeOnTimeout(haveEnded, false, HANDLER_TIMEOUT).join()) {
       runningHandlers.clear(); // so that another close does not wait again
       LOG.warn(
-          "the mesh is closed, but a return handler is still running; it will miss messages if the JVM exits now");
+          "the mesh is closed, but a return handler or a listener is still running; it will miss calls if the JVM exits now");
     }
   }
 

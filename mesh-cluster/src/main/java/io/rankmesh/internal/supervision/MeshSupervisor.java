@@ -18,6 +18,7 @@ import io.rankmesh.Ownership.FailurePolicy;
 import io.rankmesh.Restarts;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.cache.WorldDiff;
+import io.rankmesh.internal.client.UnfinishedWork;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.concurrent.Futures;
@@ -153,7 +154,13 @@ public final class MeshSupervisor {
     CompletableFuture<Done> terminated = new CompletableFuture<>();
     // Within the actor, the listeners get the class loader of the ActorSystem.
     Behavior<Command> behavior =
-        Behaviors.setup(context -> create(settings, Callbacks.threads(), failure, terminated));
+        Behaviors.setup(
+            context ->
+                create(
+                    settings,
+                    UnfinishedWork.get(context.getSystem()).newHandlerQueue(),
+                    failure,
+                    terminated));
     ActorRef<Command> ref = spawner.world().controlPlaneClient().start(behavior, "supervisor");
     return new SupervisorHandle(spawner, ref, failure, terminated);
   }

@@ -47,7 +47,7 @@ public final class Operations {
     } else if (isFirst) {
       start(operation);
     }
-    return Callbacks.forCaller(operation.result().copy());
+    return operation.result().copy();
   }
 
   private synchronized boolean add(Operation<?> operation) {
@@ -94,7 +94,10 @@ public final class Operations {
    * never complete, because a terminated actor starts no threads.
    */
   private void failAll() {
-    takeAll().forEach(open -> open.result().completeExceptionally(endpoint.failure(open.call())));
+    for (Operation<?> open : takeAll()) {
+      Throwable failure = endpoint.failure(open.call());
+      Callbacks.threads().execute(() -> open.result().completeExceptionally(failure));
+    }
   }
 
   private synchronized List<Operation<?>> takeAll() {
