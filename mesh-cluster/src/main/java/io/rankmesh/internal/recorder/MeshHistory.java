@@ -11,7 +11,7 @@ import io.rankmesh.admin.WorldUsage.Usage;
 import io.rankmesh.internal.history.WorldHistory;
 import io.rankmesh.protocol.system.HistoryQuery;
 import io.rankmesh.protocol.system.HistoryQuery.HistoryReply;
-import io.rankmesh.protocol.system.Notification.LastState;
+import io.rankmesh.protocol.system.SystemMessage.Notification.LastState;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.SliceName;

@@ -12,7 +12,7 @@ import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.history.WorldHistory;
-import io.rankmesh.protocol.system.Notification.LastState;
+import io.rankmesh.protocol.system.SystemMessage.Notification.LastState;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;

@@ -13,7 +13,7 @@ import io.rankmesh.admin.WorldUsage.Usage;
 import io.rankmesh.internal.client.Events;
 import io.rankmesh.protocol.system.HistoryQuery;
 import io.rankmesh.protocol.system.HistoryQuery.HistoryReply;
-import io.rankmesh.protocol.system.Notification.LastState;
+import io.rankmesh.protocol.system.SystemMessage.Notification.LastState;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.SliceName;

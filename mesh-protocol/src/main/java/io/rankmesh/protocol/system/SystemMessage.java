@@ -28,9 +28,8 @@ import io.rankmesh.protocol.system.Change.ChangeReply;
 import io.rankmesh.protocol.system.Change.Generation;
 import io.rankmesh.protocol.system.Change.Progress;
 import io.rankmesh.protocol.system.HistoryQuery.HistoryReply;
-import io.rankmesh.protocol.system.Notification.ForRecorder;
-import io.rankmesh.protocol.system.Notification.ReplyInTransit;
-import io.rankmesh.protocol.system.Notification.ReplyReturned;
+import io.rankmesh.protocol.system.SystemMessage.Notification.ReplyInTransit;
+import io.rankmesh.protocol.system.SystemMessage.Notification.ReplyReturned;
 import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
@@ -207,7 +206,8 @@ public sealed interface SystemMessage extends ProtocolMessage
    * new one, whose state includes everything that the subscriber has missed.
    *
    * @param isRecorder whether the subscriber keeps the history of worlds. It then also receives
-   *     each {@link ForRecorder}, but only on the node of the control plane a {@link ReadHistory}.
+   *     each {@link Notification.ForRecorder}, but only on the node of the control plane a {@link
+   *     ReadHistory}.
    * @param request any number, which the bookmark repeats
    * @param known the version of the subscriber's copy, if it has one. A state replaces a copy of a
    *     later epoch only after a write has shown that its control plane is still in charge.
@@ -241,7 +241,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * subscribed yet.
    */
   record ReadHistory(HistoryQuery query, ActorRef<HistoryReply> replyTo)
-      implements Call, ForRecorder {}
+      implements Call, Notification.ForRecorder {}
 
   /**
    * Reports how a job in a world has ended. A client sends this message once, and there is no
@@ -250,13 +250,14 @@ public sealed interface SystemMessage extends ProtocolMessage
    *
    * @param failure why the job has failed; empty if it has succeeded
    */
-  record ReportResult(WorldRef world, WorldProblems failure) implements Request, ForRecorder {}
+  record ReportResult(WorldRef world, WorldProblems failure)
+      implements Request, Notification.ForRecorder {}
 
   /**
    * Changes the outcome of a finished world from stopped to failed. A client sends this message
    * once, and there is no reply. The control plane only forwards it to all recorders.
    */
-  record MarkFailed(String id, WorldCause cause) implements Request, ForRecorder {}
+  record MarkFailed(String id, WorldCause cause) implements Request, Notification.ForRecorder {}
 
   /**
    * Ends the events of a subscription. A client sends this message once, when the subscriber has
@@ -415,6 +416,66 @@ public sealed interface SystemMessage extends ProtocolMessage
      */
     record Supervised(WorldId world, List<ProcSupervisionState> unhealthy)
         implements WorldSupervisionReply {}
+  }
+
+  /** What the control plane sends to a subscriber. */
+  sealed interface Notification extends ProtocolMessage {
+
+    /**
+     * Tells a subscriber that the whole mesh has stopped on request. The control plane sends it
+     * once, after its last event. If it is lost, the subscriber can't tell the shutdown from an
+     * outage.
+     */
+    record MeshShutDown() implements Notification {}
+
+    /** What only the subscribers receive that record the history of worlds. */
+    sealed interface ForRecorder extends Notification {}
+
+    /**
+     * The state in which a world has ended. The control plane sends it once to each recorder, as
+     * part of its subscription, just before the event that the world was stopped or evicted. If it
+     * is lost, the recorder derives the state from the events.
+     *
+     * @param state the world when its stop began, with all failures that are known
+     */
+    record LastState(WorldSnapshot state) implements ForRecorder {}
+
+    /**
+     * Says why a reply has not arrived yet, as in SIP. Besides subscribers, the {@code replyTo} of
+     * any {@link Call} may receive it, whatever the type of its final reply.
+     */
+    sealed interface ProvisionalReply extends Notification {
+      /** Sends this message to the {@code replyTo} of a call. */
+      default void sendTo(ActorRef<?> replyTo) {
+        replyTo.unsafeUpcast().tell(this);
+      }
+    }
+
+    /**
+     * The control plane has received a {@link Call}, but can't serve it now. The client keeps
+     * repeating the request, and reports the reason. An earlier repetition may still take effect.
+     *
+     * @param reason the cause and the remedy
+     */
+    record Unavailable(String reason) implements ProvisionalReply {}
+
+    /**
+     * The control plane sends this to the {@code replyTo} of a request, instead of the reply, while
+     * an earlier message to that actor is in transit. A repeated request therefore does not repeat
+     * a large reply, and the client learns that the transfer is progressing. If this message is
+     * lost, the next repetition gets another one.
+     */
+    record ReplyInTransit() implements ProvisionalReply {}
+
+    /**
+     * The control plane sends this to the {@code replyTo} of a request whose reply could not be
+     * delivered. It takes the same path as {@link ReplyInTransit}, so a client that keeps hearing
+     * of transfers also hears of their failure. If it is lost, the next failed reply causes another
+     * one.
+     *
+     * @param reason why the reply was not delivered
+     */
+    record ReplyReturned(String reason) implements ProvisionalReply {}
   }
 
   /**

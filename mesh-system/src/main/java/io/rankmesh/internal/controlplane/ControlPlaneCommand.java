@@ -6,8 +6,8 @@ import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
-import io.rankmesh.protocol.system.Notification;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.SystemMessage.Notification;
 import io.rankmesh.system.SystemActor;
 import java.util.Optional;
 

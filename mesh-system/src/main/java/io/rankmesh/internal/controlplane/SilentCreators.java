@@ -3,7 +3,7 @@ package io.rankmesh.internal.controlplane;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.CreatorProbed;
 import io.rankmesh.internal.controlplane.Membership.Presence;
-import io.rankmesh.protocol.system.Notification;
+import io.rankmesh.protocol.system.SystemMessage.Notification;
 import io.rankmesh.system.SystemActor;
 import java.time.Duration;
 import java.util.HashMap;

@@ -21,7 +21,7 @@ import io.rankmesh.protocol.host.HostMessage.HostStopResult;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
-import io.rankmesh.protocol.system.Notification.LastState;
+import io.rankmesh.protocol.system.SystemMessage.Notification.LastState;
 import io.rankmesh.protocol.system.SystemMessage.StopScope;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.topology.ProcId;

@@ -10,7 +10,7 @@ import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.host.ProcessGroup;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
-import io.rankmesh.protocol.system.Notification.LastState;
+import io.rankmesh.protocol.system.SystemMessage.Notification.LastState;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate.Version;
 import io.rankmesh.topology.Labels;
