@@ -187,7 +187,6 @@ final class ChildLauncher {
       Epoch epoch,
       Optional<ServiceDeclaration<?>> service,
       IntConsumer onTerminated) {
-    ActorRef<HostAgentCommand> host = context.getSelf();
     ProcSetup procSetup =
         new ProcSetup(
             proc.proc(),

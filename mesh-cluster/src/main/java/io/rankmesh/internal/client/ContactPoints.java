@@ -112,7 +112,9 @@ final class ContactPoints {
                       adapters.add(context.getSelf(), ActorIdentity.class, Identified::new);
                       ActorRef<ContactList.Contacts> lists =
                           adapters.add(context.getSelf(), ContactList.Contacts.class, Listed::new);
-                      return Behaviors.receiveMessage(message -> on(message, context, lists));
+                      return Behaviors.receive(Command.class)
+                          .onMessage(Command.class, message -> on(message, context, lists))
+                          .build();
                     }));
     return adapters.around(behavior);
   }
