@@ -99,6 +99,10 @@ final class Disturbance {
     Duration end = timeline.elapsed().plus(solo.length());
     play(new Event(Duration.ZERO, solo, true));
     passUntil(end);
+    if (solo.fault() instanceof Fault.Split) {
+      // Healing one machine at a time would prolong it beyond the tolerated length.
+      lab.faults().healNetwork();
+    }
     play(new Event(solo.length(), solo, false));
   }
 

@@ -137,6 +137,11 @@ public final class FaultInjector {
     fault.hurts().forEach(fleet::release);
   }
 
+  /** Ends all faults of the network in one step. */
+  public void healNetwork() {
+    netlab.run("heal");
+  }
+
   /** Ends all faults. */
   public void endAll() {
     Set.copyOf(stopped.keySet()).forEach(this::end);

@@ -170,7 +170,7 @@ public final class ScheduleGenerator {
     return shorterSolo(fault);
   }
 
-  /** Stays below the limit, because the lab heals a partition one machine at a time. */
+  /** Stays below the limit, because the lab takes a moment to end the fault. */
   private Step shorterSolo(Fault fault) {
     return solo(time(0.7 * TOLERATED, 0.9 * TOLERATED), fault);
   }
