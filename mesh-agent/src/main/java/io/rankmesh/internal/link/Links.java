@@ -76,10 +76,12 @@ public final class Links implements Extension {
   private final ActorSystem<?> system;
   final LongAdder sentBytes = new LongAdder();
 
-  /** Time after which the state of an unused link is discarded, on either side. */
+  /** Time after which the sender and the receiver each discard the state of an unused link. */
   final Duration forgetAfter;
 
-  /** Interval of the search for unused links. Those to lost procs are discarded at the next one. */
+  /**
+   * How often a link checks whether it can be discarded, because it is unused or its proc is lost.
+   */
   final Duration forgetInterval;
 
   private final LinkSettings settings;

@@ -29,7 +29,7 @@ public interface ReplySink<R, T> {
    */
   T result(Map<Integer, Reply.Failure<R>> explained);
 
-  /** Returns true if the other methods run code of the application, which may block. */
+  /** Returns whether this sink passes replies to a callback of the application, which may block. */
   default boolean callsApplication() {
     return false;
   }

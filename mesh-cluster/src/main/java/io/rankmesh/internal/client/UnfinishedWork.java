@@ -65,7 +65,10 @@ public final class UnfinishedWork implements Extension {
         .forEach(work -> Optional.ofNullable(warnings.remove(work)).ifPresent(LOG::warn));
   }
 
-  /** Returns a serial executor for one handler. {@link #awaitHandlers} waits for its tasks. */
+  /**
+   * Returns a serial executor for one return handler, or for an owner's listeners. {@link
+   * #awaitHandlers} waits for its tasks.
+   */
   public Executor newHandlerQueue() {
     Executor threads = Callbacks.threads();
     return new Callbacks(
@@ -76,7 +79,10 @@ public final class UnfinishedWork implements Extension {
         });
   }
 
-  /** Blocks until the handlers have processed their queues. Gives up with a warning after 10 s. */
+  /**
+   * Blocks until the return handlers and the owners' listeners have processed their queues. Gives
+   * up with a warning after 10 s.
+   */
   public void awaitHandlers() {
 
     CompletableFuture<Boolean> haveEnded =

@@ -152,7 +152,7 @@ public final class MeshSupervisor {
   static SupervisorHandle start(MemberSpawner spawner, Settings settings) {
     CompletableFuture<MeshFailure> failure = new CompletableFuture<>();
     CompletableFuture<Done> terminated = new CompletableFuture<>();
-    // Within the actor, the listeners get the class loader of the ActorSystem.
+    // The actor creates the listeners' queue, so that they get the ActorSystem's class loader.
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
