@@ -131,7 +131,6 @@ final class Takeover {
     Duration least = record.status().isOver() ? left : timeout.dividedBy(2);
     world.evictAfter(
         Collections.min(List.of(timeout, Collections.max(List.of(least, left)))), timeout, now);
-    world.ranks().in(Starting.class).forEach(slot -> miss(world, slot));
   }
 
   /**

@@ -170,6 +170,22 @@ class TakeoverTest {
   }
 
   @Test
+  @DisplayName("SA-19: after a takeover, the deadline for a lost rank does not cover a slow start")
+  void aRankThatIsStillStartingIsNotLost() {
+    Scene respawns = new Scene();
+    respawns.poolHosts("p", "q");
+    respawns.create(respawning(TRAIN, 4, 2));
+    respawns.exits(LAST, 137);
+    respawns.movesControlPlane();
+    respawns.poolHosts("p", "q");
+    assertThat(respawns.deadlines()).contains(new Deadline.Eviction(TRAIN));
+
+    respawns.join(LAST, respawns.incarnationOf(LAST));
+
+    assertThat(respawns.deadlines()).doesNotContain(new Deadline.Eviction(TRAIN));
+  }
+
+  @Test
   @DisplayName("TM-1: a wall clock that was set back does not postpone a stored deadline")
   void aDeadlineIgnoresAClockThatWasSetBack() {
     scene.join(TRAIN, 4);
