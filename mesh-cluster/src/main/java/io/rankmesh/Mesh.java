@@ -152,7 +152,8 @@ public final class Mesh implements Extension, AutoCloseable {
    * Closes the connection that {@link #connect} opened, or stops the mesh that it started in this
    * JVM. Worlds on other nodes keep running. First waits for messages that are still being
    * transferred, at most for {@code mesh.link.delivery-timeout}, and finally up to 10 s for return
-   * handlers. Has no effect on a mesh from {@link #get} or {@link #attach}.
+   * handlers and the listeners of owners. Has no effect on a mesh from {@link #get} or {@link
+   * #attach}.
    */
   @Override
   public void close() {

@@ -3,12 +3,22 @@ package io.rankmesh;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import io.rankmesh.internal.client.UnfinishedWork;
+import io.rankmesh.testing.Waiting;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 class LocalMeshTest {
   @Test
@@ -40,5 +50,59 @@ class LocalMeshTest {
     get(local.mesh().admin().shutdown().thenRun(local::close));
 
     assertThat(local.system().getWhenTerminated().toCompletableFuture()).isDone();
+  }
+
+  @Test
+  void waitsForTheListenersOfOwnersWhenItCloses() {
+    LocalMesh local = LocalMesh.start();
+    CountDownLatch isCalled = new CountDownLatch(1);
+    CountDownLatch mayReturn = new CountDownLatch(1);
+    failAMember(
+        local,
+        failure -> {
+          isCalled.countDown();
+          Waiting.await(mayReturn);
+        });
+    Waiting.await(isCalled);
+    Thread closer = new Thread(local::close);
+
+    closer.start();
+
+    Waiting.until("the wait for the listener", () -> waitsForHandlers(closer));
+    mayReturn.countDown();
+    Waiting.until("the end of close()", () -> !closer.isAlive());
+  }
+
+  @Test
+  void aListenerThatClosesItsMeshDoesNotWaitForItself() {
+    Logger logger = (Logger) LoggerFactory.getLogger(UnfinishedWork.class);
+    ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+    warnings.start();
+    logger.addAppender(warnings);
+    LocalMesh local = LocalMesh.start();
+    CountDownLatch isClosed = new CountDownLatch(1);
+
+    failAMember(
+        local,
+        failure -> {
+          local.close();
+          isClosed.countDown();
+        });
+
+    Waiting.await(isClosed);
+    logger.detachAppender(warnings);
+    assertThat(warnings.list).isEmpty();
+  }
+
+  private static void failAMember(LocalMesh local, Consumer<MemberFailure> listener) {
+    World world = get(local.mesh().createWorld(WorldSpec.named("w").withShape("slot=1")));
+    Ownership ownership = Ownership.continueOnFailure().withFailureListener(listener);
+    get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1), ownership)).cast(new Echo.Throw());
+  }
+
+  private static boolean waitsForHandlers(Thread thread) {
+    List<String> methods =
+        Stream.of(thread.getStackTrace()).map(StackTraceElement::getMethodName).toList();
+    return methods.containsAll(List.of("awaitHandlers", "park"));
   }
 }

@@ -11,11 +11,10 @@ import io.rankmesh.internal.concurrent.Futures;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +29,8 @@ public final class UnfinishedWork implements Extension {
   private static final Duration HANDLER_TIMEOUT = Duration.ofSeconds(10);
 
   private final Map<CompletionStage<?>, String> warnings = new ConcurrentHashMap<>();
-  private final Queue<CompletableFuture<?>> runningHandlers = new ConcurrentLinkedQueue<>();
+  private final Set<CompletableFuture<Done>> runningHandlers = ConcurrentHashMap.newKeySet();
+  private final ThreadLocal<CompletableFuture<Done>> currentHandler = new ThreadLocal<>();
 
   private UnfinishedWork(ActorSystem<?> system) {
     CoordinatedShutdown.get(system)
@@ -73,23 +73,32 @@ public final class UnfinishedWork implements Extension {
     Executor threads = Callbacks.threads();
     return new Callbacks(
         calls -> {
-          CompletableFuture<Void> running = CompletableFuture.runAsync(calls, threads);
-          runningHandlers.add(running);
-          Futures.always(running, () -> runningHandlers.removeIf(CompletableFuture::isDone));
+          CompletableFuture<Done> ended = new CompletableFuture<>();
+          runningHandlers.add(ended);
+          threads.execute(() -> runHandler(calls, ended));
         });
+  }
+
+  private void runHandler(Runnable calls, CompletableFuture<Done> ended) {
+    currentHandler.set(ended);
+    try {
+      calls.run();
+    } finally {
+      currentHandler.remove();
+      runningHandlers.remove(ended);
+      ended.complete(Done.getInstance());
+    }
   }
 
   /**
    * Blocks until the return handlers and the owners' listeners have processed their queues. Gives
-   * up with a warning after 10 s.
+   * up with a warning after 10 s. Nobody waits for a handler that calls this method.
    */
   public void awaitHandlers() {
-
+    Optional.ofNullable(currentHandler.get()).ifPresent(own -> own.complete(Done.getInstance()));
     CompletableFuture<Boolean> haveEnded =
-        Futures.attempt(
-                CompletableFuture.allOf(runningHandlers.toArray(CompletableFuture<?>[]::new)))
+        CompletableFuture.allOf(runningHandlers.toArray(CompletableFuture<?>[]::new))
             .thenApply(any -> true);
-
     if (!Background.completeOnTimeout(haveEnded, false, HANDLER_TIMEOUT).join()) {
       runningHandlers.clear(); // so that another close does not wait again
       LOG.warn(
