@@ -63,6 +63,12 @@ class AsyncCommunicatorTest {
 
   record Crash() implements Command {}
 
+  /**
+   * Closes the communicator under queued operations. The reply names the thread that fails the
+   * last.
+   */
+  record Abandon(ActorRef<String> replyTo) implements Command {}
+
   /** Opens another communicator, and uses or closes it. */
   record Reopen(boolean closes, ActorRef<String> replyTo) implements Command {}
 
@@ -97,6 +103,14 @@ class AsyncCommunicatorTest {
             context.pipeToSelf(
                 next.allReduce(spawn.rank(), Op.SUM),
                 (sum, failure) -> new Summed(sum, failure, request.replyTo()));
+          } else if (command instanceof Abandon request) {
+            Stream.generate(peers::barrier)
+                .limit(1000)
+                .toList()
+                .get(999)
+                .whenComplete(
+                    (done, failure) -> request.replyTo().tell(Thread.currentThread().getName()));
+            peers.close();
           } else if (command instanceof Listen) {
             peers.receive(String.class, 1, 0);
           } else {
@@ -259,6 +273,14 @@ class AsyncCommunicatorTest {
     reopen(actors.at(1), true);
 
     assertThat(reopen(actors.at(0), false).get(0)).contains("w[2]", "has closed");
+  }
+
+  @Test
+  void failsTheOperationsOfAClosedCommunicatorOnNoDispatcher() {
+    ActorMesh<Command> actors = spawn(world, "abandoning");
+
+    assertThat(get(actors.at(0).ask(String.class, Abandon::new).one()))
+        .doesNotContain("dispatcher");
   }
 
   @Test

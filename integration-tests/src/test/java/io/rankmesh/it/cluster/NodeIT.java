@@ -26,6 +26,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A control plane and hosts that are started manually. */
 @Tag("faults")
@@ -67,9 +69,10 @@ class NodeIT {
     }
   }
 
-  @Test
-  @DisplayName("a control plane node serves HTTP until it ends, and logs no token")
-  void servesHttp() throws IOException {
+  @ParameterizedTest
+  @EnumSource(names = {"TERM", "INT"})
+  @DisplayName("a control plane node serves HTTP until a signal ends it, and logs no token")
+  void servesHttp(Signal signal) throws IOException {
     try (Program system = Program.mesh("system", "--port", "0", "--http", "0")) {
       String line = system.stdout().awaitLine("serving HTTP at ");
       URI worlds = URI.create(line.replaceFirst(".* ", "") + "/api/v1/worlds");
@@ -87,9 +90,9 @@ class NodeIT {
               Waiting.get(client.sendAsync(request, BodyHandlers.discarding())).statusCode()
                   == 200);
 
-      system.send(Signal.TERM);
+      system.send(signal);
 
-      assertThat(system.awaitExit()).isEqualTo(Signal.TERM.exitCode());
+      assertThat(system.awaitExit()).isEqualTo(signal.exitCode());
       assertThat(system.stdout().text()).doesNotContain(token);
       assertThat(system.stderr().lines()).isEmpty();
       assertThat(file).doesNotExist();
