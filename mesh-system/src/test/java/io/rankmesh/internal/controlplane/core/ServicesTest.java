@@ -16,7 +16,9 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId.WorldRef;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -108,6 +110,18 @@ class ServicesTest {
     assertThat(layout()).isEqualTo("bbbbbb");
     assertThat(scene.moveTo("a", TRAIN.proc(0))).isInstanceOf(ChangeReply.Refused.class);
     assertThat(scene.drain("b")).isInstanceOf(ChangeReply.Refused.class);
+  }
+
+  @Test
+  void aServiceIsNotCreatedAgainWhenTheMeshHasStopped() {
+    join("1", "a");
+    scene.stopEverything();
+
+    scene.hostAnswers("a", Optional.empty());
+    IntStream.range(0, SHAPE.size()).forEach(rank -> scene.exits(TRAIN.proc(rank), 0));
+
+    assertThat(scene.all(Effect.TerminateSystem.class)).hasSize(1);
+    assertThat(scene.snapshots()).isEmpty();
   }
 
   @Test

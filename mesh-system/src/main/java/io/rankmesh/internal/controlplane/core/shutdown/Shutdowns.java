@@ -172,7 +172,7 @@ public final class Shutdowns {
   }
 
   private void stopHosts(Optional<Duration> gracePeriod) {
-    if (!state.isShuttingDown()) {
+    if (state.shutdown(WorldId.SYSTEM).isEmpty()) {
       WorldShutdown system =
           begin(WorldId.SYSTEM, new Ending(Optional.empty(), true, gracePeriod), false);
       state.hosts().all().forEach(host -> stopWithSystem(host, system));

@@ -64,6 +64,7 @@ public final class MeshState {
   private long newestNumber;
   private long lastRevision;
   private long published;
+  private boolean hasShutDown;
 
   /** What is remembered of a stopped world. */
   private record Tombstone(WorldUid uid, long newestIncarnation, ChangeLog changes) {}
@@ -360,6 +361,7 @@ public final class MeshState {
 
   public void remove(WorldShutdown shutdown) {
     shutdowns.remove(shutdown.world());
+    hasShutDown |= shutdown.world().equals(WorldId.SYSTEM);
   }
 
   public Optional<WorldShutdown> shutdown(WorldId world) {
@@ -370,9 +372,12 @@ public final class MeshState {
     return List.copyOf(shutdowns.values());
   }
 
-  /** Returns whether the whole system is being stopped, so that nothing new may start. */
+  /**
+   * Returns whether the whole system is being stopped or has stopped, so that nothing new may
+   * start.
+   */
   public boolean isShuttingDown() {
-    return shutdowns.containsKey(WorldId.SYSTEM);
+    return hasShutDown || shutdowns.containsKey(WorldId.SYSTEM);
   }
 
   public boolean isStopping(WorldId world) {
