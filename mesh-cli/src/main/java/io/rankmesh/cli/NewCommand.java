@@ -62,7 +62,7 @@ final class NewCommand implements Callable<Integer> {
     spec.commandLine()
         .getOut()
         .printf(
-            "Created %s. Test it with `mvn test`, run it with `%s`.%n",
+            "Created %s. Run it with `%s`, or test it with `mvn test` in that directory.%n",
             directory, MeshCommands.DEFAULTS.line("run", directory));
     return ExitCode.OK;
   }
