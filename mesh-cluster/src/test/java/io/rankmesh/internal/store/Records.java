@@ -95,6 +95,7 @@ public final class Records {
                 RankSet.range(0, 1),
                 Optional.of(new Progress.Reached(RankSet.range(0, 1))))),
         new WorldStatus.Unhealthy(NOW),
+        true,
         IntStream.range(0, hosts).mapToObj(rank -> host(world, rank)).toList(),
         List.of(
             new WorldRecord.Ranks(
@@ -168,6 +169,7 @@ public final class Records {
         List.of(),
         List.of(),
         sample.status(),
+        false,
         List.of(),
         List.of(),
         sample.group(),

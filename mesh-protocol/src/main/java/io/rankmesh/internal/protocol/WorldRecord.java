@@ -41,6 +41,8 @@ public sealed interface WorldRecord extends ProtocolMessage {
    *     this name, or -1
    * @param restarts the goals of the ranks that must restart
    * @param changes its recent changes, oldest first
+   * @param hasBeenLive whether all ranks have joined once, so that only those with a goal can be
+   *     starting
    * @param hosts the host of each host rank, in rank order
    * @param ranks the ranks that were ever placed or have joined
    * @param group what the ranks were told about each other
@@ -55,6 +57,7 @@ public sealed interface WorldRecord extends ProtocolMessage {
       List<Restart> restarts,
       List<ChangeRecord> changes,
       WorldStatus status,
+      boolean hasBeenLive,
       List<Host> hosts,
       List<Ranks> ranks,
       Group group,

@@ -34,6 +34,7 @@ public final class Restoration {
         world.restarts(),
         world.changes(),
         world.status(),
+        world.hasBeenLive(),
         world.hosts(),
         world.ranks(),
         world.group(),

@@ -81,6 +81,7 @@ record WorldRecords(MeshState state) {
         world.goal().toRecord(),
         changes,
         world.status(),
+        world.hasBeenLive(),
         hosts,
         world.ranks().toRecord(),
         world.group(),
@@ -125,7 +126,7 @@ record WorldRecords(MeshState state) {
         new WorldRef(record.world(), WorldUid.NONE), record.newestStoppedIncarnation());
     WorldState world = state.worldOrAwaiting(record.world());
     world.request(record.request());
-    world.status(record.status());
+    world.loadStatus(record.status(), record.hasBeenLive());
     world.goal().load(record.restarts());
 
     record.hosts().forEach(host -> world.hosts().add(host.rank(), known(host.host())));
@@ -174,11 +175,9 @@ record WorldRecords(MeshState state) {
                 proc, hostRank, stored.incarnation(), host, stored.lostIncarnation(), observed));
   }
 
-  /**
-   * Infers from a world's stored status whether a rank had joined, because joins are not stored.
-   */
+  /** Infers from a world's record whether a rank had joined, because joins are not stored. */
   private static boolean hadJoined(WorldState world, int rank) {
     boolean isChanging = world.goal().of(rank).isPresent();
-    return world.status() instanceof WorldStatus.Live || (world.status().isUp() && !isChanging);
+    return world.status() instanceof WorldStatus.Live || (world.hasBeenLive() && !isChanging);
   }
 }

@@ -186,6 +186,41 @@ class TakeoverTest {
   }
 
   @Test
+  @DisplayName("SA-19: a rank that never rejoins is given up, even if another one was recovering")
+  void aSilentRankBesideARecoveryIsGivenUp() {
+    Scene respawns = new Scene();
+    respawns.poolHosts("p", "q");
+    respawns.create(respawning(TRAIN, 4, 2));
+    respawns.join(TRAIN, 4);
+    respawns.exits(LAST, 137);
+    respawns.movesControlPlane();
+    respawns.poolHosts("p", "q");
+    List.of(1, 2, 3)
+        .forEach(rank -> respawns.join(TRAIN.proc(rank), respawns.incarnationOf(TRAIN.proc(rank))));
+    respawns.takeoverTimesOut();
+
+    respawns.rejoinIsDue(TRAIN);
+
+    assertThat(respawns.ended()).containsExactly("p: train[0]");
+  }
+
+  @Test
+  @DisplayName("SA-19: a rank that never rejoins is given up, even if the world was unhealthy")
+  void aSilentRankOfAnUnhealthyWorldIsGivenUp() {
+    scene.join(TRAIN, 4);
+    scene.unreachable(ownNode(LAST));
+    scene.movesControlPlane();
+    scene.poolHosts("p", "q");
+    scene.join(TRAIN, 3);
+    assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Unhealthy.class);
+    scene.takeoverTimesOut();
+
+    scene.rejoinIsDue(TRAIN);
+
+    assertThat(scene.deadlines()).contains(new Deadline.Eviction(TRAIN));
+  }
+
+  @Test
   @DisplayName("TM-1: a wall clock that was set back does not postpone a stored deadline")
   void aDeadlineIgnoresAClockThatWasSetBack() {
     scene.join(TRAIN, 4);

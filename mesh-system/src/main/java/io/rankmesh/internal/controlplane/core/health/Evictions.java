@@ -85,7 +85,7 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
 
   /**
    * Derives a world's status from its ranks. A rank in a planned stop counts as running only if the
-   * world is already LIVE.
+   * world is already LIVE, and one that has not rejoined since a takeover only if the world is up.
    */
   private WorldStatus status(WorldState world, Instant now) {
     RankTable ranks = world.ranks();
@@ -95,8 +95,8 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
       return completed == size ? new WorldStatus.Completed() : new WorldStatus.Failed();
     }
     int stopping = world.status() instanceof WorldStatus.Live ? ranks.count(Stopping.class) : 0;
-    boolean isWhole =
-        ranks.count(Running.class) + ranks.count(Unknown.class) + completed + stopping == size;
+    int unknown = world.status().isUp() ? ranks.count(Unknown.class) : 0;
+    boolean isWhole = ranks.count(Running.class) + unknown + completed + stopping == size;
     boolean hasLateRanks =
         ranks.count(Unknown.class) > 0 && world.failures().unreachableSince().findAny().isPresent();
     if (hasLateRanks || hasLostRanks(world) || unhealthy(world).findAny().isPresent()) {

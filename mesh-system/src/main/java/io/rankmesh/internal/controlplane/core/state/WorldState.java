@@ -46,6 +46,7 @@ public final class WorldState {
   private WorldRecord.Group group =
       new WorldRecord.Group(Optional.empty(), RestartCounts.NONE, false);
   private WorldStatus status = new WorldStatus.AwaitingCreation();
+  private boolean hasBeenLive;
   private Optional<Instant> evictionAt = Optional.empty();
   private Duration evictionTimeout = Duration.ZERO;
 
@@ -134,7 +135,18 @@ public final class WorldState {
 
   public void status(WorldStatus next) {
     status = next;
+    hasBeenLive |= next instanceof WorldStatus.Live;
     unpublished.status();
+  }
+
+  public boolean hasBeenLive() {
+    return hasBeenLive;
+  }
+
+  /** Sets the status that a previous control plane has stored. */
+  public void loadStatus(WorldStatus stored, boolean wasLive) {
+    hasBeenLive = wasLive;
+    status(stored);
   }
 
   /** Returns when the world will be evicted, if its eviction deadline is running. */
