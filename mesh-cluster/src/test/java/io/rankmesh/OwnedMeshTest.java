@@ -106,6 +106,18 @@ class OwnedMeshTest {
   }
 
   @Test
+  @DisplayName("PA-12: members outlast a pause of their owner if their world does")
+  void membersWaitForASilentCreator() {
+    Mesh mesh = Mesh.get(node);
+    World tied = get(mesh.createWorld(WorldSpec.named("tied").withStopOnCreatorExit()));
+    World free = get(mesh.createWorld(WorldSpec.named("free")));
+    var client = tied.client().controlPlaneClient();
+
+    assertThat(client.ownerTimeout(tied.ref())).hasHours(5);
+    assertThat(client.ownerTimeout(free.ref())).isEqualTo(free.client().settings().ownerTimeout());
+  }
+
+  @Test
   @Tag("faults")
   @DisplayName(
       "AM-6, PA-12: when the process of its owner exits, a mesh stops, and other"

@@ -36,6 +36,7 @@ import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
+import java.io.Serializable;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -265,6 +266,19 @@ class ApplicationThreadsTest {
               get(stopped.stop());
               stopped.withReturnHandler(probe::pass).cast(ping);
             }));
+  }
+
+  /** Turns into the name of the thread that deserializes it. */
+  private record Reader(String thread) implements Serializable {
+    Object readResolve() {
+      return new Reader(Thread.currentThread().getName());
+    }
+  }
+
+  @Test
+  void theResultsOfAJobAreDeserializedOnACallbackThread() {
+    assertThat(get(Compute.on(world).run(rank -> new Reader(""))).values())
+        .containsOnly(new Reader(CALLBACK));
   }
 
   @Test

@@ -43,13 +43,15 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class LinkSerializerTest {
-  private static final String ACK_TO = "akka://mesh@127.0.0.1:25520/system/mesh-links-b#-17";
+  // The scheme is the same in the edition for Pekko, so that the checksum of the samples is too.
+  private static final String ACK_TO = "test://mesh@127.0.0.1:25520/system/mesh-links-b#-17";
   private static final Target TARGET = new Target(PortId.parse("train[3].trainer[0][7]"), 42);
   private static final Target ANY = new Target(TARGET.port(), Target.ANY_INCARNATION);
 
@@ -244,6 +246,20 @@ class LinkSerializerTest {
 
     assertSame(message, serializer.fromBinary(bytes, manifest));
     assertSame(message, serializer.fromBinary(buffer, manifest));
+  }
+
+  @Test
+  @DisplayName("SY-7: the bytes of link messages change only together with their manifests")
+  void theFormatIsFixed() {
+    CRC32 checksum = new CRC32();
+    Stream<LinkMessage> distinctFields =
+        Stream.of(new FrameMessage(new Frame(1, 2, 3, 4, 5, 6, 7, true, List.of()), ACK_TO));
+    Stream.concat(distinctFields, messages()).map(serializer::toBinary).forEach(checksum::update);
+
+    assertThat(messages().map(serializer::manifest).distinct()).containsExactly("F3", "A3");
+    assertThat(Long.toHexString(checksum.getValue()))
+        .as("the checksum of the samples; a new format needs new manifests and a new mesh.protocol")
+        .isEqualTo("be06824c");
   }
 
   @Test

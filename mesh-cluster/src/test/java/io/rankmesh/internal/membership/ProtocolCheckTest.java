@@ -42,6 +42,15 @@ class ProtocolCheckTest {
   }
 
   @Test
+  @DisplayName("SY-7: a snapshot refuses a release with other messages")
+  void aSnapshotRefusesAReleaseWithOtherMessages() {
+    Config release = ConfigFactory.parseString("mesh.messages = other").withFallback(NODE);
+
+    assertThat(new ProtocolCheck().check(release, config("0.4.0-SNAPSHOT", 2)).toString())
+        .contains("mesh 0.3.0 (protocol 2) can't work with mesh 0.4.0-SNAPSHOT");
+  }
+
+  @Test
   @DisplayName("SY-7: another protocol is refused, and the reason has both versions")
   void refusesAnotherProtocol() {
     assertThat(check(config("0.2.0", 1)))
