@@ -27,10 +27,31 @@ public final class UnfinishedWork implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(UnfinishedWork.class);
   private static final Id ID = new Id();
   private static final Duration HANDLER_TIMEOUT = Duration.ofSeconds(10);
+  private static final ThreadLocal<RunningHandler> CURRENT_HANDLER = new ThreadLocal<>();
 
   private final Map<CompletionStage<?>, String> warnings = new ConcurrentHashMap<>();
-  private final Set<CompletableFuture<Done>> runningHandlers = ConcurrentHashMap.newKeySet();
-  private final ThreadLocal<CompletableFuture<Done>> currentHandler = new ThreadLocal<>();
+  private final Set<RunningHandler> runningHandlers = ConcurrentHashMap.newKeySet();
+
+  /** A handler that is processing its queue. */
+  private final class RunningHandler {
+    final CompletableFuture<Done> released = new CompletableFuture<>();
+
+    void run(Runnable calls) {
+      CURRENT_HANDLER.set(this);
+      try {
+        calls.run();
+      } finally {
+        CURRENT_HANDLER.remove();
+        release();
+      }
+    }
+
+    /** Ends all waits for this handler. */
+    void release() {
+      runningHandlers.remove(this);
+      released.complete(Done.getInstance());
+    }
+  }
 
   private UnfinishedWork(ActorSystem<?> system) {
     CoordinatedShutdown.get(system)
@@ -73,21 +94,10 @@ public final class UnfinishedWork implements Extension {
     Executor threads = Callbacks.threads();
     return new Callbacks(
         calls -> {
-          CompletableFuture<Done> ended = new CompletableFuture<>();
-          runningHandlers.add(ended);
-          threads.execute(() -> runHandler(calls, ended));
+          RunningHandler handler = new RunningHandler();
+          runningHandlers.add(handler);
+          threads.execute(() -> handler.run(calls));
         });
-  }
-
-  private void runHandler(Runnable calls, CompletableFuture<Done> ended) {
-    currentHandler.set(ended);
-    try {
-      calls.run();
-    } finally {
-      currentHandler.remove();
-      runningHandlers.remove(ended);
-      ended.complete(Done.getInstance());
-    }
   }
 
   /**
@@ -95,9 +105,14 @@ public final class UnfinishedWork implements Extension {
    * up with a warning after 10 s. Nobody waits for a handler that calls this method.
    */
   public void awaitHandlers() {
-    Optional.ofNullable(currentHandler.get()).ifPresent(own -> own.complete(Done.getInstance()));
+    Optional.ofNullable(CURRENT_HANDLER.get())
+        .filter(runningHandlers::contains)
+        .ifPresent(RunningHandler::release);
     CompletableFuture<Boolean> haveEnded =
-        CompletableFuture.allOf(runningHandlers.toArray(CompletableFuture<?>[]::new))
+        CompletableFuture.allOf(
+                runningHandlers.stream()
+                    .map(handler -> handler.released)
+                    .toArray(CompletableFuture<?>[]::new))
             .thenApply(any -> true);
     if (!Background.completeOnTimeout(haveEnded, false, HANDLER_TIMEOUT).join()) {
       runningHandlers.clear(); // so that another close does not wait again
