@@ -32,7 +32,7 @@ public final class UnfinishedWork implements Extension {
   private final Map<CompletionStage<?>, String> warnings = new ConcurrentHashMap<>();
   private final Set<RunningHandler> runningHandlers = ConcurrentHashMap.newKeySet();
 
-  /** A handler that is processing its queue. */
+  /** A return handler, or an owner's listeners, while a thread works through the queued calls. */
   private final class RunningHandler {
     final CompletableFuture<Done> released = new CompletableFuture<>();
 
@@ -46,7 +46,7 @@ public final class UnfinishedWork implements Extension {
       }
     }
 
-    /** Ends all waits for this handler. */
+    /** Lets the mesh close without waiting any longer for these calls. */
     void release() {
       runningHandlers.remove(this);
       released.complete(Done.getInstance());

@@ -175,7 +175,10 @@ record WorldRecords(MeshState state) {
                 proc, hostRank, stored.incarnation(), host, stored.lostIncarnation(), observed));
   }
 
-  /** Infers from a world's record whether a rank had joined, because joins are not stored. */
+  /**
+   * Returns whether a rank had joined before the takeover. Joins are not stored, so this follows
+   * from the world's status and the rank's goal.
+   */
   private static boolean hadJoined(WorldState world, int rank) {
     boolean isChanging = world.goal().of(rank).isPresent();
     return world.status() instanceof WorldStatus.Live || (world.hasBeenLive() && !isChanging);

@@ -172,9 +172,7 @@ class TakeoverTest {
   @Test
   @DisplayName("SA-19: after a takeover, the deadline for a lost rank does not cover a slow start")
   void aRankThatIsStillStartingIsNotLost() {
-    Scene respawns = new Scene();
-    respawns.poolHosts("p", "q");
-    respawns.create(respawning(TRAIN, 4, 2));
+    Scene respawns = aRespawningWorldOfFour();
     respawns.exits(LAST, 137);
     respawns.movesControlPlane();
     respawns.poolHosts("p", "q");
@@ -188,9 +186,7 @@ class TakeoverTest {
   @Test
   @DisplayName("SA-19: a rank that never rejoins is given up, even if another one was recovering")
   void aSilentRankBesideARecoveryIsGivenUp() {
-    Scene respawns = new Scene();
-    respawns.poolHosts("p", "q");
-    respawns.create(respawning(TRAIN, 4, 2));
+    Scene respawns = aRespawningWorldOfFour();
     respawns.join(TRAIN, 4);
     respawns.exits(LAST, 137);
     respawns.movesControlPlane();
@@ -295,9 +291,7 @@ class TakeoverTest {
   @Test
   @DisplayName("SY-3, SA-19: ranks that have not rejoined are kept while their host is unreachable")
   void ranksOfAnUnreachableHostAreNotGivenUp() {
-    Scene respawns = new Scene();
-    respawns.poolHosts("p", "q");
-    respawns.create(respawning(TRAIN, 4, 2));
+    Scene respawns = aRespawningWorldOfFour();
     respawns.join(TRAIN, 4);
     respawns.movesControlPlane();
     respawns.poolHosts("p", "q");
@@ -449,9 +443,7 @@ class TakeoverTest {
   @Test
   @DisplayName("SA-14, SA-19: a restart that is in progress during a takeover is not repeated")
   void aRestartContinues() {
-    Scene respawns = new Scene();
-    respawns.poolHosts("p", "q");
-    respawns.create(respawning(TRAIN, 4, 2));
+    Scene respawns = aRespawningWorldOfFour();
     respawns.join(TRAIN, 4);
     respawns.exits(LAST, 137);
     long incarnation = respawns.incarnationOf(LAST);
@@ -467,9 +459,7 @@ class TakeoverTest {
   @Test
   @DisplayName("SA-14, SA-19: exits before a takeover still count towards the restart limit")
   void earlierExitsCount() {
-    Scene respawns = new Scene();
-    respawns.poolHosts("p", "q");
-    respawns.create(respawning(TRAIN, 4, 2));
+    Scene respawns = aRespawningWorldOfFour();
     respawns.join(TRAIN, 4);
     respawns.exits(LAST, 1);
     respawns.exits(LAST, 2);
@@ -484,9 +474,7 @@ class TakeoverTest {
   @Test
   @DisplayName("SA-14, SA-19: a rank that waits for a host receives one after a takeover")
   void aWaitingRankGetsAHost() {
-    Scene respawns = new Scene();
-    respawns.poolHosts("p", "q");
-    respawns.create(respawning(TRAIN, 4, 2));
+    Scene respawns = aRespawningWorldOfFour();
     respawns.join(TRAIN, 4);
     respawns.removed("q");
     respawns.removed(ownNode(LAST));
@@ -538,5 +526,12 @@ class TakeoverTest {
     assertThat(scene.recordOf(TRAIN)).isEqualTo(before);
     assertThat(scene.recordOf(TRAIN).evictionAt()).isPresent().get().isInstanceOf(Instant.class);
     assertThat(scene.recordOf(TRAIN).hosts().get(0).host()).isEqualTo(poolHost("p"));
+  }
+
+  private static Scene aRespawningWorldOfFour() {
+    Scene respawns = new Scene();
+    respawns.poolHosts("p", "q");
+    respawns.create(respawning(TRAIN, 4, 2));
+    return respawns;
   }
 }

@@ -143,7 +143,7 @@ public final class WorldState {
     return hasBeenLive;
   }
 
-  /** Sets the status that a previous control plane has stored. */
+  /** Restores this world's status, and whether it was ever LIVE, from its stored record. */
   public void loadStatus(WorldStatus stored, boolean wasLive) {
     hasBeenLive = wasLive;
     status(stored);
