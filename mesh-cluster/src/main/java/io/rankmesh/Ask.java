@@ -11,7 +11,9 @@ import io.rankmesh.topology.ValueMesh;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 
 /**
  * A request to the members of an actor mesh or slice. Nothing is sent until a method that collects
@@ -23,7 +25,8 @@ import java.util.function.BinaryOperator;
  * of them, starting with the root cause.
  *
  * <p>The timeout starts when the request is sent, and includes the transfer of the request and of
- * the replies.
+ * the replies. A member skips a request whose {@linkplain #withTimeout timeout} has passed, so it
+ * recovers from an overload instead of working for callers that have given up.
  *
  * @param <R> type of the replies
  */
@@ -72,11 +75,24 @@ public final class Ask<R> {
    *     ActorMesh#at}
    */
   public CompletableFuture<R> one() {
+    return Callbacks.forCaller(requireOneMember().values().thenApply(values -> values.get(0)));
+  }
+
+  Ask<R> requireOneMember() {
     if (mesh.size() != 1) {
       throw new IllegalStateException(
           mesh + " has " + mesh.size() + " members: choose one with at(rank)");
     }
-    return Callbacks.forCaller(values().thenApply(values -> values.get(0)));
+    return this;
+  }
+
+  /** Sends the request for an element of a stream. Its result fails unless every member replies. */
+  <T> StreamWindow.Sent<T> sendAsElement(Function<ValueMesh<R>, T> result) {
+    AtomicLong sizeBytes = new AtomicLong();
+    CompletableFuture<ValueMesh<R>> replies =
+        new Ask<>(mesh, new AskMessages.Measured<>(messages, sizeBytes::set), timeout, idleTimeout)
+            .values();
+    return new StreamWindow.Sent<>(sizeBytes.get(), replies.thenApply(result));
   }
 
   /** Collects the reply or failure of every member. */

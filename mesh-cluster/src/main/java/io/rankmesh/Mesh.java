@@ -9,6 +9,7 @@ import akka.annotation.InternalApi;
 import akka.japi.function.Function;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
@@ -31,11 +32,9 @@ import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.launch.ProcHost;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.recorder.Recorder;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -240,36 +239,43 @@ public final class Mesh implements Extension, AutoCloseable {
    *
    * <pre>{@code
    * ActorMesh<Command> index =
-   *     Mesh.get(system).service("index", "part=6", Command.class, spawn -> Part.create(spawn, pool));
+   *     Mesh.get(system).service(ServiceSpec.of("index", "part=6", Command.class, Part::create));
    * }</pre>
    *
    * <p>The ranks run in the JVMs of the nodes that have the role {@code mesh-host} and have made
    * this call. Any other caller only gets the handle. Ranks move when their node leaves or is lost,
-   * and a member that fails or stops is restarted with backoff. Each start begins without state.
+   * and a member that fails or stops is restarted. Each start begins without state.
    *
    * <p>Messages wait for a member that is starting, moving or restarting: an ask until its timeout,
    * and others for {@code mesh.link.delivery-timeout}. They then fail with {@link
    * io.rankmesh.actor.FailureCause.ServiceUnavailable}. They fail at once, and an error is logged,
    * while the service runs with another shape.
    *
-   * @param name the name of the world and of its members, {@code [A-Za-z_][A-Za-z0-9_-]*}
-   * @param shape such as {@code part=6} or {@code host=3,slot=2}. The ranks spread over as many
-   *     nodes as the first dimension has indices, and share the nodes if there are fewer.
-   * @param behavior creates the behaviour for each start of a member on this node, on the member's
-   *     thread. It may block or throw, and is never serialized. A further call with the same name
-   *     keeps the first function.
+   * @param spec a further call with the same name keeps the behaviour and options of the first
    * @return the members, at once. The handle is valid as long as this node runs.
-   * @throws IllegalArgumentException if the name or shape is invalid, or if this node has declared
-   *     the name with another shape or message type
+   * @throws IllegalArgumentException if this node has declared the name with another shape or
+   *     message type
+   */
+  public <M> ActorMesh<M> service(ServiceSpec<M> spec) {
+    ServiceClient service = client.service(spec);
+    ServiceSpec<?> first = service.declaration();
+    if (!first.shape().equals(spec.shape()) || !first.messages().equals(spec.messages())) {
+      throw new IllegalArgumentException(
+          "service %s: this node has already declared it with the shape %s and messages of %s; choose another name"
+              .formatted(first.id(), first.shape(), first.messages().getName()));
+    }
+    node.ifPresent(own -> own.declare(first));
+    return new WorldSlice(service.world(), Slice.all(spec.shape()))
+        .actors(spec.id().name(), spec.messages());
+  }
+
+  /**
+   * Declares a {@linkplain #service(ServiceSpec) service} from the arguments of {@link
+   * ServiceSpec#of}.
    */
   public <M> ActorMesh<M> service(
       String name, String shape, Class<M> messages, Function<SpawnContext, Behavior<M>> behavior) {
-    var wanted =
-        new ServiceDeclaration<>(new WorldId(name), Shape.parse(shape), messages, behavior);
-    ServiceClient service = client.service(wanted);
-    service.declaration().requireSameAs(wanted);
-    node.ifPresent(own -> own.declare(service.declaration()));
-    return new WorldSlice(service.world(), Slice.all(wanted.shape())).actors(name, messages);
+    return service(ServiceSpec.of(name, shape, messages, behavior));
   }
 
   /**

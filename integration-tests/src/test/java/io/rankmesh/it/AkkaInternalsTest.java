@@ -32,6 +32,9 @@ class AkkaInternalsTest {
       Set.of(
           // Mailbox size, children and current message of an actor that may be blocked.
           "io.rankmesh.internal.proc.lifecycle.ActorCells",
+          // Sharding's stop signal, and what else concerns the stashes of Persistence and
+          // supervisors.
+          "io.rankmesh.internal.proc.lifecycle.BehaviorInternals",
           // The list of serialization bindings.
           "io.rankmesh.internal.wire.AkkaSerializers",
           // PriorityMessage, which puts a message on Artery's control stream.

@@ -84,7 +84,7 @@ class ApplicationThreadsTest {
           "runs in the thread that starts or closes a mesh",
           "RankOutput.LineDecoder.new",
           "runs in the caller's thread or executor",
-          "ActorType.of|Mesh.service|ActorRuntime.(runBlocking|reportProgress)",
+          "ActorType.of|ServiceSpec.of|Mesh.service|ActorRuntime.(runBlocking|reportProgress)",
           "is the code of an actor",
           "Compute.(run|execute|map|tryMap|flow)|RankLocal.of|RankContext.checkpoint",
           "runs on a rank",
@@ -206,7 +206,15 @@ class ApplicationThreadsTest {
             "askWithStatus",
             caller,
             probe -> actors.askWithStatus(String.class, to -> probe.pass(ping)).gather()),
-        runs("sinkByKey", STREAM, probe -> send(actors.sinkByKey(any -> probe.pass("key")))),
+        runs(
+            "flowByKey",
+            STREAM,
+            probe ->
+                send(
+                    actors.flowByKey(
+                        1,
+                        (Ping any) -> "key",
+                        (member, any) -> probe.pass(member.ask(String.class, to -> ping(to)))))),
         runs(
             "flow",
             STREAM,
@@ -256,7 +264,6 @@ class ApplicationThreadsTest {
         returns("scatter", missing -> missing.scatter(rank -> ping)),
         returns("deliverEach", missing -> missing.deliverEach(rank -> ping)),
         returns("sink", missing -> send(missing.sink())),
-        returns("sinkByKey", missing -> send(missing.sinkByKey(any -> "key"))),
         returns("slice", missing -> missing.slice("slot", 0).cast(ping)),
         blocks(
             "returns to an owner",

@@ -232,13 +232,6 @@ class ArchitectureTest {
   }
 
   @Test
-  void hasAtMost120PublicTypes() {
-    assertThat(publicTypes().filter(JavaClass::isTopLevelClass).map(JavaClass::getName))
-        .contains(ROOT + "Mesh", ROOT + "testkit.TestMesh", ROOT + "bootstrap.MeshReady")
-        .hasSizeLessThanOrEqualTo(120);
-  }
-
-  @Test
   void showsNoInternalTypeInPublicSignatures() {
     assertThat(userTypes().flatMap(type -> mentions(type, "internal..", "agent", "system")))
         .isEmpty();

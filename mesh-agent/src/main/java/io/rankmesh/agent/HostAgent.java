@@ -10,8 +10,10 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.japi.function.Function;
+import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.Inspection.HostProcs;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.host.ChildSupervisor;
 import io.rankmesh.internal.host.ControlPlaneBatcher;
 import io.rankmesh.internal.host.HostAgentCommand;
@@ -37,6 +39,7 @@ import io.rankmesh.internal.host.HostUsageReader;
 import io.rankmesh.internal.host.ProcSignals;
 import io.rankmesh.internal.host.RejoinCoordinator;
 import io.rankmesh.internal.host.RendezvousPorts;
+import io.rankmesh.internal.host.ShutdownTimes;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.HostLifecycle;
 import io.rankmesh.internal.host.core.StoppedWorld;
@@ -44,7 +47,6 @@ import io.rankmesh.internal.host.outputstore.OutputStore;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.EpochGuard;
-import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.protocol.ControlTransport;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.subprocess.pipes.OutputForwarder;
@@ -136,16 +138,10 @@ public final class HostAgent {
 
   /**
    * Moves the restartable ranks to other hosts when this node shuts down in order. That begins
-   * after the application has finished its requests, and may continue into the next phase.
+   * after the application has finished its requests, and may continue into the next two phases.
    */
   private void drainFirst(CoordinatedShutdown shutdown, ActorRef<HostAgentCommand> self) {
-    Duration wait = timeForProcs(shutdown, CoordinatedShutdown.PhaseServiceStop());
-    // Grace periods end before the next phase kills the procs, so that busy actors are interrupted.
-    Duration limit =
-        wait.plus(
-            timeForProcs(shutdown, CoordinatedShutdown.PhaseBeforeClusterShutdown())
-                .multipliedBy(3)
-                .dividedBy(4));
+    Duration wait = ShutdownTimes.of(context.getSystem()).drain();
     shutdown.addTask(
         CoordinatedShutdown.PhaseServiceStop(),
         "mesh-host-drain",
@@ -154,18 +150,10 @@ public final class HostAgent {
             return CompletableFuture.completedFuture(Done.getInstance());
           }
           CompletableFuture<Done> drained = new CompletableFuture<>();
-          self.tell(new HostAgentCommand.Leave(limit, drained));
+          self.tell(new HostAgentCommand.Leave(drained));
           stops.whenShutDown().thenAccept(drained::complete);
           return Background.completeOnTimeout(drained, Done.getInstance(), wait);
         });
-  }
-
-  /**
-   * Returns three quarters of the timeout that the application has set for a phase of the shutdown.
-   * The rest is needed to kill procs and to report their exits.
-   */
-  private static Duration timeForProcs(CoordinatedShutdown shutdown, String phase) {
-    return DurationConverters.toJava(shutdown.timeout(phase)).multipliedBy(3).dividedBy(4);
   }
 
   private static boolean isDowned(CoordinatedShutdown shutdown) {
@@ -180,29 +168,38 @@ public final class HostAgent {
    * period.
    */
   private void stopProcsFirst(CoordinatedShutdown shutdown, ActorRef<HostAgentCommand> self) {
-    Duration limit = timeForProcs(shutdown, CoordinatedShutdown.PhaseBeforeClusterShutdown());
-    Duration actorStopTimeout =
-        DurationConverters.toJava(
-            shutdown.timeout(CoordinatedShutdown.PhaseActorSystemTerminate()));
+    Duration wait = ShutdownTimes.of(context.getSystem()).stop();
+    CompletableFuture<Done> stopped = new CompletableFuture<>();
     shutdown.addTask(
         CoordinatedShutdown.PhaseBeforeClusterShutdown(),
         "mesh-host-procs",
         () -> {
-          if (isDowned(shutdown)) {
-            return CompletableFuture.completedFuture(Done.getInstance());
-          }
-          CompletableFuture<Boolean> isHandled = new CompletableFuture<>();
-          self.tell(new ShutDown(limit, isHandled));
-          // Stop waiting if the agent does not handle ShutDown in time. An agent that is already
-          // stopping handles no messages, and never terminates if an actor is blocked.
-          AwakeClock.after(actorStopTimeout).thenRun(() -> isHandled.complete(false));
-          stops.whenShutDown().thenRun(() -> isHandled.complete(true));
-          return isHandled.thenCompose(
-              handled ->
-                  handled
-                      ? stops.whenShutDown().thenCompose(exited -> output.whenRead())
-                      : CompletableFuture.completedFuture(Done.getInstance()));
+          Futures.always(stopProcs(shutdown, self), () -> stopped.complete(Done.getInstance()));
+          return Background.completeOnTimeout(stopped.copy(), Done.getInstance(), wait);
         });
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseClusterShardingShutdownRegion(), "mesh-host-procs", () -> stopped);
+  }
+
+  private CompletableFuture<Done> stopProcs(
+      CoordinatedShutdown shutdown, ActorRef<HostAgentCommand> self) {
+    if (isDowned(shutdown)) {
+      return CompletableFuture.completedFuture(Done.getInstance());
+    }
+    Duration actorStopTimeout =
+        DurationConverters.toJava(
+            shutdown.timeout(CoordinatedShutdown.PhaseActorSystemTerminate()));
+    CompletableFuture<Boolean> isHandled = new CompletableFuture<>();
+    self.tell(new ShutDown(isHandled));
+    // Stop waiting if the agent does not handle ShutDown in time. An agent that is already
+    // stopping handles no messages, and never terminates if an actor is blocked.
+    AwakeClock.after(actorStopTimeout).thenRun(() -> isHandled.complete(false));
+    stops.whenShutDown().thenRun(() -> isHandled.complete(true));
+    return isHandled.thenCompose(
+        handled ->
+            handled
+                ? stops.whenShutDown().thenCompose(exited -> output.whenRead())
+                : CompletableFuture.completedFuture(Done.getInstance()));
   }
 
   /** Creates the behaviour of a host's agent. */
@@ -222,7 +219,7 @@ public final class HostAgent {
   }
 
   /** Lets the host on this node run ranks of a service. */
-  public static void declare(ActorRef<HostMessage> agent, ServiceDeclaration<?> service) {
+  public static void declare(ActorRef<HostMessage> agent, ServiceSpec<?> service) {
     agent.unsafeUpcast().tell(new HostAgentCommand.Declare(service));
   }
 
@@ -269,7 +266,7 @@ public final class HostAgent {
 
   private void onShutDown(ShutDown shutDown) {
     shutDown.isHandled().complete(true);
-    stops.shutDown(shutDown.limit());
+    stops.shutDown();
   }
 
   private Behavior<HostAgentCommand> onOutputRead() {

@@ -9,6 +9,7 @@ import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.japi.function.Function;
+import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.Inspection.ProcSnapshot;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
@@ -18,7 +19,6 @@ import io.rankmesh.internal.proc.ProcAgentCommand.CloseClient;
 import io.rankmesh.internal.proc.ProcAgentCommand.NewClient;
 import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSetup;
-import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.proc.addressing.ProcMessaging;
 import io.rankmesh.internal.proc.agent.ActorRequests;
 import io.rankmesh.internal.proc.agent.Configuration;
@@ -140,7 +140,7 @@ public final class ProcAgent {
       ProcSetup setup,
       Epoch known,
       BooleanSupplier mayRun,
-      Optional<ServiceDeclaration<?>> service) {
+      Optional<ServiceSpec<?>> service) {
     context.setLoggerName(ProcAgent.class);
     this.context = context;
     this.timers = timers;
@@ -180,7 +180,9 @@ public final class ProcAgent {
             epochs,
             new ArrayList<>());
     handle = new LocalProc(setup.proc(), self, context.getSelf(), actors);
-    member = service.map(declared -> new ServiceMember<>(declared, timers, setup, actors));
+    member =
+        service.map(
+            declared -> new ServiceMember<>(declared, timers, setup, ledger, actors, messaging));
   }
 
   /** Returns the behaviour of an agent that knows no control plane yet. */
@@ -197,10 +199,7 @@ public final class ProcAgent {
    * @param service the service whose member the proc runs, if its world is one
    */
   public static Behavior<ProcMessage> create(
-      ProcSetup setup,
-      Epoch known,
-      BooleanSupplier mayRun,
-      Optional<ServiceDeclaration<?>> service) {
+      ProcSetup setup, Epoch known, BooleanSupplier mayRun, Optional<ServiceSpec<?>> service) {
     return Behaviors.setup(
         outer -> {
           ActorRef<ProcMessage> self = outer.getSelf();
@@ -248,10 +247,12 @@ public final class ProcAgent {
         .onMessage(
             ProcAgentCommand.StartMember.class,
             then(timer -> member.ifPresent(ServiceMember::start)))
+        .onMessage(
+            ProcAgentCommand.SummarizeFailures.class,
+            then(timer -> member.ifPresent(ServiceMember::summarizeFailures)))
         .onMessage(ProcAgentCommand.ActorBegan.class, then(actors::onBegan))
         .onMessage(ProcAgentCommand.StartTimeout.class, then(actors::onStartTimeout))
-        .onMessage(
-            ProcAgentCommand.MailboxDrained.class, then(drained -> context.stop(drained.ref())))
+        .onMessage(ProcAgentCommand.MailboxDrained.class, then(actors::onMailboxDrained))
         .onMessage(ProcAgentCommand.StopTimeout.class, then(actors::onStopTimeout))
         .onMessage(ProcAgentCommand.AbortTimeout.class, then(actors::onAbortTimeout))
         .onMessage(ProcAgentCommand.ReportDue.class, then(timer -> supervisor.report()))
@@ -263,7 +264,7 @@ public final class ProcAgent {
             ProcAgentCommand.HandoverTimeout.class, then(timer -> stop.handover().stopActors()))
         .onMessage(
             ProcAgentCommand.MailboxTimeout.class,
-            then(timer -> member.ifPresent(ServiceMember::skipMailbox)))
+            then(timer -> stop.handover().returnMailboxOfService()))
         .onMessage(ProcAgentCommand.ProcStopTimeout.class, then(stop::onTimeout))
         .onMessage(ProcAgentCommand.SpawnLocally.class, this::onSpawnLocally)
         .onMessage(NewClient.class, then(this::onNewClient))
@@ -501,10 +502,12 @@ public final class ProcAgent {
   }
 
   private Behavior<ProcAgentCommand> onActorTerminated(Terminated signal) {
-    member.ifPresent(own -> own.onTerminated(signal.getRef()));
-    return actors.onActorTerminated(signal, this::supervise)
-        ? stop.terminateIfStopped()
-        : stop.end(1);
+    stop.handover().onTerminated(signal);
+    boolean continues =
+        member.isPresent()
+            ? member.get().onTerminated(signal, this::supervise)
+            : actors.onActorTerminated(signal, /* keepsInbox= */ false, this::supervise);
+    return continues ? stop.terminateIfStopped() : stop.end(1);
   }
 
   /** Handles an event that was not caused by the termination of an actor of this proc. */
@@ -525,6 +528,7 @@ public final class ProcAgent {
   }
 
   private Behavior<ProcAgentCommand> onPostStop() {
+    member.ifPresent(ServiceMember::summarizeFailures);
     actors.interruptAll();
     messaging.close();
     LocalProcs.get(context.getSystem()).remove(handle);

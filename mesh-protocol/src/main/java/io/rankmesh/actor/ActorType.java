@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import akka.actor.typed.Behavior;
 import io.rankmesh.topology.ActorId;
 import java.lang.invoke.MethodType;
+import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
@@ -31,13 +32,15 @@ public final class ActorType<M, P> {
   private final Class<M> messages;
   private final Class<P> params;
   private final BiFunction<SpawnContext, P, Behavior<M>> factory;
+  private final Optional<M> stopMessage;
 
   private ActorType(
       String definedBy,
       String name,
       Class<M> messages,
       Class<P> params,
-      BiFunction<SpawnContext, P, Behavior<M>> factory) {
+      BiFunction<SpawnContext, P, Behavior<M>> factory,
+      Optional<M> stopMessage) {
     if (!ActorId.isActorName(requireNonNull(name, "name"))) {
       throw new IllegalArgumentException(
           "actor type name must match [A-Za-z_][A-Za-z0-9_-]*, was \"" + name + "\"");
@@ -47,6 +50,7 @@ public final class ActorType<M, P> {
     this.messages = boxed(requireNonNull(messages, "messages"));
     this.params = boxed(requireNonNull(params, "params"));
     this.factory = requireNonNull(factory, "factory");
+    this.stopMessage = stopMessage;
   }
 
   /**
@@ -74,7 +78,26 @@ public final class ActorType<M, P> {
       Class<M> messages,
       Class<P> params,
       BiFunction<SpawnContext, P, Behavior<M>> factory) {
-    return new ActorType<>(CALLER.getCallerClass().getName(), name, messages, params, factory);
+    return new ActorType<>(
+        CALLER.getCallerClass().getName(), name, messages, params, factory, Optional.empty());
+  }
+
+  /**
+   * Returns a copy whose actors stop themselves, as {@link ServiceSpec#withStopMessage} describes.
+   * Assign the copy to the static field, and not the original.
+   */
+  public ActorType<M, P> withStopMessage(M message) {
+    return new ActorType<>(
+        definedBy,
+        name,
+        messages,
+        params,
+        factory,
+        Optional.of(requireNonNull(message, "message")));
+  }
+
+  public Optional<M> stopMessage() {
+    return stopMessage;
   }
 
   public String name() {

@@ -44,7 +44,8 @@ public sealed interface FailureCause {
   }
 
   /**
-   * The member did not reply before a timeout of the ask. It may still handle the request.
+   * The member did not reply before a timeout of the ask. It may have begun to handle the request,
+   * and may still finish it.
    *
    * @param how continues a sentence about the actor, and names the timeout
    */

@@ -1,11 +1,13 @@
 package io.rankmesh.testkit;
 
 import akka.Done;
+import akka.NotUsed;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.pattern.StatusReply;
+import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Source;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Mesh;
@@ -24,8 +26,6 @@ final class Index {
 
   record Put(String id, ActorRef<StatusReply<Done>> replyTo) implements Command {}
 
-  record Feed(String id) implements Command {}
-
   record Count(ActorRef<Integer> replyTo) implements Command {}
 
   static ActorMesh<Command> init(ActorSystem<?> system, Set<String> database) {
@@ -42,9 +42,6 @@ final class Index {
             database.add(put.id());
             put.replyTo()
                 .tell(ids.add(put.id()) ? StatusReply.ack() : StatusReply.error("duplicate"));
-          } else if (message instanceof Feed feed) {
-            database.add(feed.id());
-            ids.add(feed.id());
           } else if (message instanceof Count count) {
             count.replyTo().tell(ids.size());
           }
@@ -56,9 +53,11 @@ final class Index {
   static int fill(ActorMesh<Command> index, List<String> ids, ActorSystem<?> system) {
     // to the rank that a key selects
     index.forKey("a").askWithStatus(Done.class, replyTo -> new Put("a", replyTo)).one().join();
-    // from a stream, by key and with back-pressure
-    var fed = Source.from(ids).map(Feed::new).runWith(index.sinkByKey(Feed::id), system);
-    fed.toCompletableFuture().join();
+    // from a stream, by key and at the pace of the replies
+    Flow<String, Done, NotUsed> put =
+        index.flowByKey(
+            64, id -> id, (member, id) -> member.askWithStatus(Done.class, to -> new Put(id, to)));
+    Source.from(ids).via(put).run(system).toCompletableFuture().join();
     // to all ranks
     Reduced<Integer> count = index.ask(Integer.class, Count::new).reduce(0, Integer::sum).join();
     return count.valueOrThrow();

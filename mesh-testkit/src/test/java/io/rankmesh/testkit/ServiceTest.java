@@ -8,6 +8,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -53,6 +54,8 @@ class ServiceTest {
 
   record Note(String text) implements Command {}
 
+  record Save(String text, ActorRef<String> replyTo) implements Command {}
+
   record Where(ActorRef<String> replyTo) implements Command {}
 
   record Crash(ActorRef<String> replyTo) implements Command {}
@@ -65,6 +68,10 @@ class ServiceTest {
         message -> {
           if (message instanceof Where where) {
             where.replyTo().tell(version);
+            return Behaviors.same();
+          } else if (message instanceof Save save) {
+            notes.add(save.text());
+            save.replyTo().tell(save.text());
             return Behaviors.same();
           } else if (message instanceof Note note) {
             notes.add(note.text());
@@ -100,7 +107,9 @@ class ServiceTest {
       "AM-8: messages wait for the first host, within a limit, and an expired ask is not sent")
   void messagesWaitForAHost(TestMesh mesh) {
     ActorMesh<Command> service = declare(mesh.system(), "late", "none");
-    assertThat(failureOf(service.ask(String.class, to -> new Note("expired")).withTimeout(BRIEFLY)))
+    assertThat(
+            failureOf(
+                service.at(1).ask(String.class, to -> new Note("expired")).withTimeout(BRIEFLY)))
         .isInstanceOf(ServiceUnavailable.class);
     var ofEach = service.at(1).askEach(String.class, (rank, to) -> new Where(to)).one();
     List<Undeliverable> returned = new CopyOnWriteArrayList<>();
@@ -110,6 +119,7 @@ class ServiceTest {
     mesh.nodes().forEach(node -> declare(node, "late", "1"));
 
     assertThat(get(ofEach)).isEqualTo("1");
+    assertThat(handled.get(1)).isEmpty();
     Waiting.until(
         "all notes", () -> numbers(5000).equals(List.copyOf(handled.getOrDefault(0, List.of()))));
     assertThat(returned)
@@ -206,11 +216,16 @@ class ServiceTest {
     List<String> keys = numbers(12_000);
 
     var fed =
-        Source.from(keys).map(Note::new).runWith(service.sinkByKey(Note::text), mesh.system());
+        Source.from(keys)
+            .via(
+                service.flowByKey(
+                    500,
+                    key -> key,
+                    (member, key) -> member.ask(String.class, to -> new Save(key, to))))
+            .runWith(Sink.seq(), mesh.system());
     get(world.restart());
-    get(fed);
 
-    versions(service);
+    assertThat(get(fed)).isEqualTo(keys);
     assertThat(handled)
         .isEqualTo(keys.stream().collect(Collectors.groupingBy(service.shape()::rankOfKey)));
   }

@@ -2,6 +2,7 @@ package io.rankmesh.internal.host;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
+import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Inspection.ChildState;
@@ -27,7 +28,6 @@ import io.rankmesh.internal.host.core.SpawnPlanner.Exited;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
 import io.rankmesh.internal.host.core.StoppedWorld;
 import io.rankmesh.internal.host.outputstore.OutputStore;
-import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.subprocess.ChildProcess;
 import io.rankmesh.internal.subprocess.LeasePeriod;
 import io.rankmesh.internal.time.Timers;
@@ -91,7 +91,7 @@ public final class ChildSupervisor {
   private final LeasedProcs leased;
   private final ProcStopper stopper;
   private final Map<ProcIncarnation, RunningChild> running = new HashMap<>();
-  private final Map<WorldId, ServiceDeclaration<?>> services = new HashMap<>();
+  private final Map<WorldId, ServiceSpec<?>> services = new HashMap<>();
 
   /**
    * The procs of services whose actors have not all terminated, each with its exit if the host has
@@ -128,18 +128,24 @@ public final class ChildSupervisor {
     this.monitor = new ProcMonitor(timers, setup.detection(), controlPlane, table, this::kill);
     this.stopper =
         new ProcStopper(
-            timers, setup.settings().exitTimeout(), table, rejoins, monitor, running::get);
+            timers,
+            setup.settings().exitTimeout(),
+            ShutdownTimes.of(context.getSystem()),
+            table,
+            rejoins,
+            monitor,
+            running::get);
   }
 
   /** Lets this host run ranks of a service. Returns false if it was declared before. */
-  public boolean declare(ServiceDeclaration<?> service) {
-    return services.putIfAbsent(service.name(), service) == null;
+  public boolean declare(ServiceSpec<?> service) {
+    return services.putIfAbsent(service.id(), service) == null;
   }
 
   /** Returns the shape of each declared service. */
   public Map<WorldId, Shape> services() {
     return services.values().stream()
-        .collect(Collectors.toMap(ServiceDeclaration::name, ServiceDeclaration::shape));
+        .collect(Collectors.toMap(ServiceSpec::id, ServiceSpec::shape));
   }
 
   /**
@@ -208,7 +214,7 @@ public final class ChildSupervisor {
 
   private void startLocal(Launch launch) {
     ProcIncarnation proc = launch.proc();
-    Optional<ServiceDeclaration<?>> service =
+    Optional<ServiceSpec<?>> service =
         launch.environment() instanceof Environment.Service
             ? Optional.ofNullable(services.get(proc.proc().world()))
             : Optional.empty();

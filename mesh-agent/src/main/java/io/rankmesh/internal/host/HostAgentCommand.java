@@ -3,8 +3,8 @@ package io.rankmesh.internal.host;
 import akka.Done;
 import akka.actor.DeadLetterSuppression;
 import akka.remote.PriorityMessage;
+import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.ProcExit;
-import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.subprocess.ChildProcess;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostMessage;
@@ -20,7 +20,7 @@ public sealed interface HostAgentCommand extends DeadLetterSuppression {
   record Received(HostMessage message) implements HostAgentCommand {}
 
   /** The application on this node has declared a service. */
-  record Declare(ServiceDeclaration<?> service) implements HostAgentCommand {}
+  record Declare(ServiceSpec<?> service) implements HostAgentCommand {}
 
   /** A proc is running; {@code process} is empty for a proc inside this JVM. */
   record ChildLaunched(ProcIncarnation proc, long pid, Optional<ChildProcess> process)
@@ -57,14 +57,12 @@ public sealed interface HostAgentCommand extends DeadLetterSuppression {
   /**
    * The host's node has begun an orderly shutdown. Repeated by a timer until all procs have exited.
    *
-   * @param limit the longest grace period that the shutdown leaves to a proc
    * @param drained completes when no restartable rank is left on the host
    */
-  record Leave(Duration limit, CompletableFuture<Done> drained) implements HostAgentCommand {}
+  record Leave(CompletableFuture<Done> drained) implements HostAgentCommand {}
 
   /** The host's process is exiting, because of a signal or because its node leaves the cluster. */
-  record ShutDown(Duration limit, CompletableFuture<Boolean> isHandled)
-      implements HostAgentCommand {}
+  record ShutDown(CompletableFuture<Boolean> isHandled) implements HostAgentCommand {}
 
   /** The next heartbeats to JVM procs are due. */
   record NextHeartbeat() implements HostAgentCommand {}

@@ -87,7 +87,7 @@ public final class HostStops {
     if (shutDown.isDone()) {
       return;
     }
-    children.stopper().limitGracePeriods(leave.limit());
+    children.stopper().limitGracePeriods();
     ClusterNode node = new ClusterNode(setup.node(), setup.incarnation().nodeUid());
     Background.fromAkka(
             AskPattern.<SystemMessage, Ack>ask(
@@ -108,14 +108,14 @@ public final class HostStops {
     timers.startSingleTimer(leave, LEAVE_INTERVAL);
   }
 
-  /** Stops all procs because the host's own process exits, and kills them after the limit. */
-  public void shutDown(Duration limit) {
+  /** Stops all procs because the host's own process exits, within its {@link ShutdownTimes}. */
+  public void shutDown() {
     lifecycle.processExiting();
     if (!table.isEmpty()) {
       String text = "shutting down; waiting for its procs to stop within their grace periods";
       context.getLog().info("host on {}: {}", setup.node(), text);
     }
-    table.procs().forEach(proc -> children.stopper().stopWithHost(proc, setup.node(), limit));
+    table.procs().forEach(proc -> children.stopper().stopWithHost(proc, setup.node()));
     completeShutdown();
   }
 

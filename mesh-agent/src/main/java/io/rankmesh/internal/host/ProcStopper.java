@@ -43,6 +43,7 @@ import java.util.function.UnaryOperator;
 public final class ProcStopper {
   private final Timers<HostAgentCommand> timers;
   private final Duration exitTimeout;
+  private final ShutdownTimes shutdown;
   private final ChildTable table;
   private final RejoinCoordinator rejoins;
   private final ProcMonitor monitor;
@@ -78,12 +79,14 @@ public final class ProcStopper {
   ProcStopper(
       Timers<HostAgentCommand> timers,
       Duration exitTimeout,
+      ShutdownTimes shutdown,
       ChildTable table,
       RejoinCoordinator rejoins,
       ProcMonitor monitor,
       Function<ProcIncarnation, RunningChild> children) {
     this.timers = timers;
     this.exitTimeout = exitTimeout;
+    this.shutdown = shutdown;
     this.table = table;
     this.rejoins = rejoins;
     this.monitor = monitor;
@@ -94,17 +97,18 @@ public final class ProcStopper {
    * Limits the grace periods of restarts and moves to the time that the host has left, including
    * those of LOCAL procs that are already stopping. Only the first call has an effect.
    */
-  void limitGracePeriods(Duration left) {
+  void limitGracePeriods() {
     if (lastGraceEnds.isPresent()) {
       return;
     }
+    Duration left = shutdown.gracePeriod();
     lastGraceEnds = Optional.of(AwakeClock.instant().plus(left));
     stops.forEach(
         (proc, stop) -> {
           if (stop.kind == Kind.PLANNED_CHANGE
               && left.compareTo(stop.gracePeriod) < 0
               && children.apply(proc) instanceof LocalChild local) {
-            local.agent().tell(new ProcMessage.HandOver("its host is shutting down", left));
+            local.agent().tell(new ProcMessage.HandOver("its host is shutting down", left, left));
           }
         });
   }
@@ -122,22 +126,23 @@ public final class ProcStopper {
   }
 
   /**
-   * Stops a proc because its host, on the given node, shuts down.
-   *
-   * @param limit time after which the proc is killed, even if its grace period is longer
+   * Stops a proc because its host, on the given node, shuts down. The proc is killed when the
+   * host's time is up, even if its grace period is longer.
    */
-  void stopWithHost(ProcIncarnation proc, String node, Duration limit) {
+  void stopWithHost(ProcIncarnation proc, String node) {
     if (table.running(proc).isEmpty()) {
       return;
     }
     if (!stops.containsKey(proc)) {
       Instant now = WallClock.now();
       causes.put(proc, exit -> exit.withHostShutDown(node, now));
-      Duration gracePeriod = Collections.min(List.of(table.launch(proc).gracePeriod(), limit));
+      Duration gracePeriod =
+          Collections.min(List.of(table.launch(proc).gracePeriod(), shutdown.stop()));
       begin(proc, new Stop(gracePeriod, Kind.OTHER));
       notifyProc(proc, "its host is shutting down");
     }
-    killAfter(proc, limit);
+    boolean isMoving = requireNonNull(stops.get(proc)).kind == Kind.PLANNED_CHANGE;
+    killAfter(proc, isMoving ? shutdown.stop().plus(shutdown.overtime()) : shutdown.stop());
   }
 
   /** Stops a proc like {@link #stop}, but lets its actors finish their mailboxes first. */
@@ -235,7 +240,7 @@ public final class ProcStopper {
     Stop stop = requireNonNull(stops.get(proc));
     ProcMessage request =
         stop.kind == Kind.PLANNED_CHANGE
-            ? new ProcMessage.HandOver(reason, stop.gracePeriod)
+            ? new ProcMessage.HandOver(reason, stop.gracePeriod, shutdown.gracePeriod())
             : new ResourceMessage.StopAll(reason, Optional.of(stop.gracePeriod));
     agent.ifPresent(ref -> ref.tell(request));
     if (agent.isEmpty() || table.launch(proc).isProgram()) {

@@ -18,6 +18,14 @@ public abstract class Delivery { // a class: instanceof is faster than for an in
   /** Returns true if the message may be handled now. Called once. */
   public abstract boolean begin();
 
+  /**
+   * Returns true if the message is an ask whose timeout has passed. The actor must then skip it,
+   * and owes no reply. Called after {@link #begin}.
+   */
+  public boolean dropIfExpired() {
+    return false;
+  }
+
   /** Returns the message. Called after {@link #begin}, by the actor that handles the message. */
   public abstract Object message();
 

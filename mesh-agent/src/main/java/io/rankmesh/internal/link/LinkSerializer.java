@@ -56,7 +56,7 @@ import java.util.Optional;
 public final class LinkSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer {
   private static final int IDENTIFIER = 7370619;
-  private static final String FRAME = "F3";
+  private static final String FRAME = "F4";
   private static final String ACK = "A3";
   private static final int FIRST_SIZE = 64 * 1024;
 
@@ -153,6 +153,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
     out.fixed(frame.to());
     out.number(frame.epoch());
     out.fixed(frame.echo());
+    out.fixed(frame.clockOffset());
     out.fixed(frame.ackNumber());
     out.number(frame.number());
     out.number(frame.round());
@@ -225,6 +226,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
           out.text(address.ask());
           out.optional(address.slot(), out::text);
           out.octet(address.expectsStatus() ? 1 : 0);
+          out.fixed(address.sentAtNanos());
           out.number(address.timeout().toNanos());
           out.octet(address.isLongRunning() ? 1 : 0);
         });
@@ -236,6 +238,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
     long to = in.fixed();
     long epoch = in.number();
     long echo = in.fixed();
+    long clockOffset = in.fixed();
     long ackNumber = in.fixed();
     long number = in.number();
     long round = in.number();
@@ -243,7 +246,9 @@ public final class LinkSerializer extends SerializerWithStringManifest
     String ackTo = in.text();
     List<Chunk> chunks = in.list(() -> readChunk(in));
     return new FrameMessage(
-        new Frame(from, to, epoch, echo, ackNumber, number, round, ackRequested, chunks), ackTo);
+        new Frame(
+            from, to, epoch, echo, clockOffset, ackNumber, number, round, ackRequested, chunks),
+        ackTo);
   }
 
   private static Chunk readChunk(WireBuffer in) {
@@ -290,6 +295,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
         in.text(),
         in.optional(in::text),
         in.octet() != 0,
+        in.fixed(),
         Duration.ofNanos(in.number()),
         in.octet() != 0);
   }

@@ -39,6 +39,7 @@ public final class Cast {
   private final Map<Integer, Message> ofRank = new HashMap<>();
   private @Nullable Message ofAll; // null if each receiver has its own message
   private long payloadBytes;
+  private Optional<SentRequests> sent = Optional.empty();
   private Outbox.Bodies onOtherNode = (rank, node) -> Optional.empty();
 
   /** The two bodies of a message: one for receivers on this node, and one for all others. */
@@ -114,6 +115,11 @@ public final class Cast {
         router.body(message.getClass(), payload));
   }
 
+  /** Lets the outbox of a service record which envelopes it has sent. Call it before sending. */
+  public void recordIn(SentRequests requests) {
+    sent = Optional.of(requests);
+  }
+
   /** Returns the memory that the envelopes need until their outcome, in bytes. */
   public long sizeBytes() {
     return payloadBytes + (long) SendMemory.ENVELOPE_BYTES * receivers.size();
@@ -165,7 +171,7 @@ public final class Cast {
         messages.add(last);
       }
       if (group.getKey() instanceof Route.ToService service) {
-        service.outbox().post(messages, onOtherNode);
+        service.outbox().post(messages, onOtherNode, sent);
       } else {
         router.send(group.getKey(), messages);
       }

@@ -21,6 +21,7 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -77,6 +78,7 @@ public final class OpenRequests {
   final class OfPort {
     private final Set<Request> open = ConcurrentHashMap.newKeySet();
     private volatile long sweptAt = AwakeClock.nanos();
+    private volatile boolean hasReplied;
 
     /** Registers a request that has arrived, and forgets those that have timed out. */
     Request open(Port.Arrival arrival) {
@@ -91,6 +93,10 @@ public final class OpenRequests {
       return request;
     }
 
+    boolean hasReplied() {
+      return hasReplied;
+    }
+
     boolean isAnyAwaited() {
       long now = AwakeClock.nanos();
       return open.stream()
@@ -101,11 +107,20 @@ public final class OpenRequests {
      * Closes all open requests after {@link #LAST_REPLY}, and reports a failure for each whose
      * handling has begun. The port or the link returns the others to their senders.
      */
-    @SuppressWarnings("UndefinedEquals") // futures are compared by identity
     void failAll(FailureCause cause) {
-      if (!open.isEmpty()) {
+      fail(open, cause);
+    }
+
+    /** Like {@link #failAll}, but the requests that are still in the mailbox stay open. */
+    void failBegun(FailureCause cause) {
+      fail(open.stream().filter(it -> it.hasBegun).toList(), cause);
+    }
+
+    @SuppressWarnings("UndefinedEquals") // futures are compared by identity
+    private void fail(Collection<Request> requests, FailureCause cause) {
+      if (!requests.isEmpty()) {
         CompletableFuture<?> failed =
-            AwakeClock.after(LAST_REPLY).thenRun(() -> open.forEach(it -> it.fail(cause)));
+            AwakeClock.after(LAST_REPLY).thenRun(() -> requests.forEach(it -> it.fail(cause)));
         failing.add(failed);
         Futures.always(failed, () -> failing.remove(failed));
       }
@@ -147,6 +162,15 @@ public final class OpenRequests {
       if (!begins) {
         close();
       }
+    }
+
+    /** Closes the request and returns true if its timeout has passed at this time of its sender. */
+    boolean closeIfExpired(long senderNanos) {
+      boolean isExpired = senderNanos - replyTo.sentAtNanos() >= replyTo.timeout().toNanos();
+      if (isExpired) {
+        close();
+      }
+      return isExpired;
     }
 
     Object withReplyReference(Object message) {
@@ -193,6 +217,7 @@ public final class OpenRequests {
       if (isOverdue(now)) {
         return;
       }
+      port.hasReplied = true;
       ask.onReply(rank, now);
       MessageBody body;
       try {

@@ -3,7 +3,7 @@ package io.rankmesh.internal.messaging;
 import akka.Done;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.concurrent.Background;
-import io.rankmesh.internal.concurrent.Callbacks;
+import io.rankmesh.internal.concurrent.SerialExecutor;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.Outgoing;
@@ -38,19 +38,24 @@ public final class Outbox {
 
   private static final int TICKS_PER_REFRESH = 10;
 
+  private static final FailureCause WITHDRAWN =
+      new FailureCause.ServiceUnavailable("its ask has ended");
+
   private final Router router;
   private final ReplyRefs replies;
   private final Directory directory;
-  private final Executor events = new Callbacks(Background.EXECUTOR);
+  private final Executor events = new SerialExecutor(Background.EXECUTOR);
   private final Map<Integer, RankQueue> queues = new HashMap<>();
 
   /** The ranks whose queues are not empty. */
   private final Set<Integer> busy = new HashSet<>();
 
-  private final List<CompletableFuture<Done>> flushes = new ArrayList<>();
+  private final List<Flush> flushes = new ArrayList<>();
   private boolean isClosed;
   private boolean isTicking;
   private long ticks;
+
+  private record Flush(long requestedAt, CompletableFuture<Done> done) {}
 
   /** The proc that runs a rank. */
   public record Location(String node, long incarnation, boolean isReachable) {}
@@ -65,6 +70,9 @@ public final class Outbox {
 
     /** Returns the cause for a message that has waited for this rank in vain. */
     FailureCause whyUnavailable(int rank);
+
+    /** Returns whether a rank does not run, and no node is left that could start it. */
+    boolean hasNoHost(int rank);
 
     /** Returns why this node can't use the service at all, if it can't. */
     Optional<FailureCause> conflict();
@@ -91,14 +99,14 @@ public final class Outbox {
   }
 
   /** Queues the envelopes of a cast, or returns those for which the node has no memory left. */
-  void post(List<Outgoing> messages, Bodies bodies) {
+  void post(List<Outgoing> messages, Bodies bodies, Optional<SentRequests> sent) {
     List<Outgoing> admitted = messages.stream().filter(router::admit).toList();
     events.execute(
         () -> {
           List<Integer> ranks = new ArrayList<>();
           for (Outgoing message : admitted) {
             int rank = Receivers.rankOf(message.target());
-            queue(rank).add(new RankQueue.Entry(message, bodies, AwakeClock.nanos()));
+            queue(rank).add(new RankQueue.Entry(message, bodies, sent, AwakeClock.nanos()));
             ranks.add(rank);
           }
           advance(ranks);
@@ -110,25 +118,25 @@ public final class Outbox {
     events.execute(() -> advance(List.copyOf(busy)));
   }
 
-  /** Returns the unsent requests of an ask that has ended, then runs an action. */
-  public void withdraw(String ask, int[] ranks, Runnable then) {
-    events.execute(
-        () -> {
-          IntStream.of(ranks)
-              .forEach(rank -> queue(rank).withdraw(ask, directory.whyUnavailable(rank)));
-          then.run();
-        });
+  /** Returns the cause for a request that has waited for this rank in vain. */
+  public FailureCause whyUnavailable(int rank) {
+    return directory.whyUnavailable(rank);
   }
 
-  /** Completes when no message is left without an outcome. */
-  public CompletableFuture<Done> whenEmpty() {
-    CompletableFuture<Done> empty = new CompletableFuture<>();
+  /** Frees the unsent requests of an ask that has ended. */
+  public void withdraw(String ask, int[] ranks) {
+    events.execute(() -> IntStream.of(ranks).forEach(rank -> queue(rank).withdraw(ask, WITHDRAWN)));
+  }
+
+  /** Completes when each message that was posted so far has its outcome, or no host to go to. */
+  public CompletableFuture<Done> flush() {
+    CompletableFuture<Done> done = new CompletableFuture<>();
     events.execute(
         () -> {
-          flushes.add(empty);
+          flushes.add(new Flush(AwakeClock.nanos(), done));
           advance(List.of());
         });
-    return empty;
+    return done;
   }
 
   /** Returns all waiting and later messages, because this node terminates. */
@@ -169,13 +177,20 @@ public final class Outbox {
       }
     }
     byNode.forEach((node, messages) -> router.send(new Route.ToNode(node), messages));
-    if (busy.isEmpty()) {
-      flushes.forEach(flush -> flush.complete(Done.getInstance()));
-      flushes.clear();
-    } else if (!isTicking && !isClosed) {
+    flushes.removeIf(this::tryComplete);
+    if (!busy.isEmpty() && !isTicking && !isClosed) {
       isTicking = true;
       Background.after(TICK, events).execute(this::tick);
     }
+  }
+
+  private boolean tryComplete(Flush flush) {
+    if (busy.stream()
+        .noneMatch(
+            rank -> queue(rank).holdsAnyFrom(flush.requestedAt()) && !directory.hasNoHost(rank))) {
+      flush.done().complete(Done.getInstance());
+    }
+    return flush.done().isDone();
   }
 
   private void tick() {
@@ -200,6 +215,10 @@ public final class Outbox {
     }
 
     void addTo(Map<String, List<Outgoing>> byNode) {
+      if (!attempt.entry.sent.map(sent -> sent.trySend(rank)).orElse(true)) {
+        fail(WITHDRAWN);
+        return;
+      }
       Location to = attempt.to;
       try {
         Outgoing copy =
@@ -230,6 +249,9 @@ public final class Outbox {
 
     @Override
     public void onReturned(ReturnedMessage returned) {
+      if (returned.isCertain()) {
+        attempt.entry.sent.ifPresent(sent -> sent.onRefused(rank));
+      }
       fail(returned.cause());
     }
 

@@ -8,6 +8,7 @@ import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
@@ -82,6 +83,7 @@ public abstract class Port implements InboundPort {
   public abstract static class Arrival extends Delivery implements DeadLetterSuppression {
     private final MessageEnvelope envelope;
     private @Nullable Object content;
+    private @Nullable Queue<Arrival> keptIn;
     OpenRequests.@Nullable Request request; // null unless the envelope has a reply address
 
     private Arrival(MessageEnvelope envelope) {
@@ -109,8 +111,25 @@ public abstract class Port implements InboundPort {
     /** Reports the outcome to a sender on this node, which may then modify the message. */
     public void confirm() {}
 
+    /** Returns the current time on the sender's {@link AwakeClock}, or a slightly later one. */
+    abstract long senderNanos();
+
+    /** Adds this envelope to a queue, which it leaves when its actor takes it from the mailbox. */
+    final void keepIn(Queue<Arrival> queue) {
+      keptIn = queue;
+      queue.add(this);
+    }
+
+    @Override
+    public final boolean dropIfExpired() {
+      return request != null && request.closeIfExpired(senderNanos());
+    }
+
     @Override
     public final boolean begin() {
+      if (keptIn != null) {
+        keptIn.remove(this);
+      }
       boolean begins = claim();
       if (request != null) {
         request.onDequeued(begins);
@@ -155,6 +174,11 @@ public abstract class Port implements InboundPort {
     public boolean claim() {
       return inbox.begin(System.nanoTime());
     }
+
+    @Override
+    long senderNanos() {
+      return inbox.senderTime(System.nanoTime());
+    }
   }
 
   private final class FromHere extends Arrival {
@@ -173,6 +197,11 @@ public abstract class Port implements InboundPort {
     @Override
     public void confirm() {
       outgoing.begun();
+    }
+
+    @Override
+    long senderNanos() {
+      return AwakeClock.nanos();
     }
   }
 }

@@ -17,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * The messages of one node to one rank of a service. Decides when each is sent, sent again or
@@ -62,13 +63,15 @@ final class RankQueue {
   static final class Entry {
     final Outgoing message;
     final Outbox.Bodies bodies;
+    final Optional<SentRequests> sent;
     private final long postedAt;
     private long number;
     private boolean isWithdrawn;
 
-    Entry(Outgoing message, Outbox.Bodies bodies, long now) {
+    Entry(Outgoing message, Outbox.Bodies bodies, Optional<SentRequests> sent, long now) {
       this.message = message;
       this.bodies = bodies;
+      this.sent = sent;
       this.postedAt = now;
     }
 
@@ -297,6 +300,13 @@ final class RankQueue {
   /** Returns whether the member has taken no message since it last moved or refused one. */
   boolean isStalled() {
     return stalledSince.isPresent();
+  }
+
+  /** Returns whether a message that was posted up to this time still lacks its outcome. */
+  boolean holdsAnyFrom(long time) {
+    return Stream.concat(
+            inFlight.stream().limit(1).map(attempt -> attempt.entry), waiting.stream().limit(1))
+        .anyMatch(oldest -> oldest.postedAt - time <= 0);
   }
 
   boolean isEmpty() {

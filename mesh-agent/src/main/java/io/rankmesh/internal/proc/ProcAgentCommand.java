@@ -11,6 +11,8 @@ import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -28,6 +30,9 @@ public sealed interface ProcAgentCommand extends DeadLetterSuppression {
 
   /** The backoff after the termination of a service's member is over. */
   record StartMember() implements ProcAgentCommand {}
+
+  /** It is time to log how many exceptions of a service's member were left out of the log. */
+  record SummarizeFailures() implements ProcAgentCommand {}
 
   /** The behaviour of an actor has been created. */
   record ActorBegan(ActorId actor, ActorRef<?> ref) implements ProcAgentCommand {}
@@ -63,8 +68,10 @@ public sealed interface ProcAgentCommand extends DeadLetterSuppression {
 
   /**
    * During the planned stop of a proc, an actor has finished its mailbox. It may still owe replies.
+   *
+   * @param since when the wait for these replies began; empty at first
    */
-  record HandedOver(ActorId actor, ActorRef<?> ref) implements ProcAgentCommand {}
+  record HandedOver(ActorRef<?> ref, Optional<Instant> since) implements ProcAgentCommand {}
 
   /**
    * The time for the actors to finish their mailboxes during the planned stop of their proc has

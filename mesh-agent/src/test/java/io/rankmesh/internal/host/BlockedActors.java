@@ -9,10 +9,10 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.agent.HostAgent;
-import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
 import io.rankmesh.protocol.proc.MeshAgentMessage.GspawnResult;
@@ -58,7 +58,8 @@ final class BlockedActors {
    */
   void serve(TestHost host, WorldId service) {
     HostAgent.declare(
-        host.agent, new ServiceDeclaration<>(service, TestHost.SHAPE, String.class, this::block));
+        host.agent,
+        ServiceSpec.of(service.name(), TestHost.SHAPE.toString(), String.class, this::block));
     host.spawn(new Environment.Service(), service, 0);
     Waiting.await(entered);
   }

@@ -122,8 +122,8 @@ class BlockedProcsTest {
     host = new TestHost(kit);
     host.blockedActors.serve(host, TestHost.SERVE);
     proc = host.joins.receiveMessage();
-    proc.agent().tell(new ProcMessage.HandOver("a move", TestHost.LONG));
-    proc.agent().tell(new ProcMessage.HandOver("a shutdown", SHORT));
+    proc.agent().tell(new ProcMessage.HandOver("a move", TestHost.LONG, TestHost.LONG));
+    proc.agent().tell(new ProcMessage.HandOver("a shutdown", SHORT, TestHost.LONG));
     Waiting.until("the host to give up", () -> host.procs().isEmpty());
 
     host.spawn(TestHost.sh("exit 0"), TRAIN, 0);

@@ -30,6 +30,7 @@ import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -153,7 +154,8 @@ class LeasedProcsTest {
               hasStarted.set(true);
               return Behaviors.empty();
             });
-    ActorGuard<String> guard = new ActorGuard<>(TRAIN.proc(0).actor("a", 0), () -> false);
+    ActorGuard<String> guard =
+        new ActorGuard<>(TRAIN.proc(0).actor("a", 0), () -> false, Optional.empty(), false);
 
     KIT.stop(KIT.spawn(Behaviors.intercept(() -> guard, actor)));
 
@@ -184,7 +186,8 @@ class LeasedProcsTest {
   @Test
   @DisplayName("HA-16: after expiry, a LOCAL actor handles no signal but PostStop")
   void aLocalActorOnlyCleansUpAfterExpiry() {
-    ActorGuard<String> guard = new ActorGuard<>(TRAIN.proc(0).actor("a", 0), () -> false);
+    ActorGuard<String> guard =
+        new ActorGuard<>(TRAIN.proc(0).actor("a", 0), () -> false, Optional.empty(), false);
     List<Signal> handled = new ArrayList<>();
 
     for (Signal sent : List.of(new Terminated(KIT.system().deadLetters()), PostStop.instance())) {

@@ -131,6 +131,7 @@ class LinkMessageTest {
               "a" + i,
               Optional.of(name.apply("slot")),
               false,
+              0,
               Duration.ofSeconds(1),
               false);
       Headers headers =

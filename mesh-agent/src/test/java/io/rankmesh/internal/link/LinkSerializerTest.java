@@ -61,7 +61,7 @@ class LinkSerializerTest {
           Optional.of(Slice.parse("host=2,gpu=8[host=0]")),
           Optional.of(
               new ReplyAddress(
-                  ACK_TO, "ask-1", Optional.of("replyTo"), false, Duration.ofSeconds(3), true)),
+                  ACK_TO, "ask-1", Optional.of("replyTo"), false, -8, Duration.ofSeconds(3), true)),
           Optional.of("ask-2"));
 
   private static final Head AWAITED =
@@ -91,14 +91,15 @@ class LinkSerializerTest {
   private static Stream<LinkMessage> frames() {
     return Stream.of(
         new FrameMessage(
-            new Frame(1, 0, 1, Frame.NO_ECHO, Long.MIN_VALUE, 1, 1, true, List.of()), ACK_TO),
-        new FrameMessage(new Frame(0, 0, 0, 0, 0, 0, 0, false, List.of()), ""),
+            new Frame(1, 0, 1, Frame.NO_ECHO, -9, Long.MIN_VALUE, 1, 1, true, List.of()), ACK_TO),
+        new FrameMessage(new Frame(0, 0, 0, 0, -9, 0, 0, 0, false, List.of()), ""),
         new FrameMessage(
             new Frame(
                 Long.MIN_VALUE,
                 Long.MAX_VALUE,
                 Long.MAX_VALUE,
                 Long.MAX_VALUE,
+                -9,
                 Long.MAX_VALUE,
                 Long.MAX_VALUE,
                 Long.MAX_VALUE,
@@ -111,6 +112,7 @@ class LinkSerializerTest {
                 -2,
                 300,
                 -3,
+                -9,
                 -4,
                 70_000,
                 2,
@@ -253,7 +255,7 @@ class LinkSerializerTest {
   void theFormatIsFixed() {
     CRC32 checksum = new CRC32();
     Stream<LinkMessage> distinctFields =
-        Stream.of(new FrameMessage(new Frame(1, 2, 3, 4, 5, 6, 7, true, List.of()), ACK_TO));
+        Stream.of(new FrameMessage(new Frame(1, 2, 3, 4, -9, 5, 6, 7, true, List.of()), ACK_TO));
     Stream.concat(distinctFields, messages()).map(serializer::toBinary).forEach(checksum::update);
 
     assertThat(messages().map(serializer::manifest).distinct()).containsExactly("F3", "A3");
@@ -266,7 +268,7 @@ class LinkSerializerTest {
   void aFragmentIsCopiedOnlyOutOfABufferThatArteryReuses() throws NotSerializableException {
     Chunk fragment = new Fragment(1, 50, ByteBuffer.wrap(bytes(50)));
     LinkMessage sent =
-        new FrameMessage(new Frame(1, 2, 1, 0, 0, 1, 1, false, List.of(fragment)), "");
+        new FrameMessage(new Frame(1, 2, 1, 0, -9, 0, 1, 1, false, List.of(fragment)), "");
     String manifest = serializer.manifest(sent);
     byte[] wire = serializer.toBinary(sent);
     ByteBuffer pooled = ByteBuffer.allocateDirect(wire.length).put(wire).flip();

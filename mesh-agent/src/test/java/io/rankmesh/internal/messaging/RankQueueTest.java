@@ -52,7 +52,8 @@ class RankQueueTest {
 
   private void ask(String id, long timeout) {
     var replyTo =
-        new ReplyAddress("caller", id, Optional.empty(), false, Duration.ofNanos(timeout), false);
+        new ReplyAddress(
+            "caller", id, Optional.empty(), false, 0, Duration.ofNanos(timeout), false);
     post(new Headers(Labels.none(), Optional.empty(), Optional.of(replyTo), Optional.empty()));
   }
 
@@ -78,7 +79,8 @@ class RankQueueTest {
             headers);
     var message =
         new Outgoing(envelope, new Target(MEMBER.inbox(), Target.ANY_INCARNATION), outcome);
-    queue.add(new RankQueue.Entry(message, (rank, node) -> Optional.empty(), now));
+    queue.add(
+        new RankQueue.Entry(message, (rank, node) -> Optional.empty(), Optional.empty(), now));
   }
 
   private void runsAs(long incarnation) {

@@ -75,7 +75,9 @@ class DeliveryTest {
     actor =
         kit.spawn(
             Behaviors.intercept(
-                () -> new ActorGuard<String>(ActorId.parse("train[0].receiver[0]"), () -> true),
+                () ->
+                    new ActorGuard<String>(
+                        ActorId.parse("train[0].receiver[0]"), () -> true, Optional.empty(), false),
                 behavior));
   }
 
@@ -174,7 +176,7 @@ class DeliveryTest {
   }
 
   private static Frame frame(long echo, long heard, List<Chunk> chunks) {
-    return new Frame(SENDER, SELF, 1, echo, heard, 1, 1, false, chunks);
+    return new Frame(SENDER, SELF, 1, echo, 0, heard, 1, 1, false, chunks);
   }
 
   private static Chunk hello() {

@@ -10,6 +10,7 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.messaging.Receivers;
@@ -20,7 +21,6 @@ import io.rankmesh.protocol.proc.ProcMessage.Snapshot;
 import io.rankmesh.protocol.proc.ResourceMessage.StopAll;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.PortId;
-import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
@@ -107,9 +107,7 @@ class HandoverTest {
   @Test
   void theMemberOfAServiceReturnsTheRestOfALongMailbox() {
     proc =
-        new NodeProc(
-            shared,
-            new ServiceDeclaration<>(world, Shape.parse("part=2"), Object.class, spawn -> busy()));
+        new NodeProc(shared, ServiceSpec.of(world.name(), "part=2", Object.class, spawn -> busy()));
     proc.join();
     sender.hears(proc);
     PortId member = proc.actor(world.name()).inbox();
@@ -303,7 +301,7 @@ class HandoverTest {
   }
 
   private void handOver(Duration gracePeriod) {
-    proc.agent.tell(new HandOver("a test", gracePeriod));
+    proc.agent.tell(new HandOver("a test", gracePeriod, LONG));
     if (!gracePeriod.isZero()) {
       proc.settle();
     }

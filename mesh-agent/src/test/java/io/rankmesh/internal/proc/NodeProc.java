@@ -4,6 +4,7 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
+import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.Inspection.ProcSnapshot;
 import io.rankmesh.agent.ProcAgent;
@@ -62,10 +63,10 @@ final class NodeProc {
   }
 
   /** Creates the proc of a service's rank 0. */
-  NodeProc(TestNode node, ServiceDeclaration<?> service) {
+  NodeProc(TestNode node, ServiceSpec<?> service) {
     this(
         node,
-        service.name().proc(0).toString(),
+        service.id().proc(0).toString(),
         ProcMode.JOINING,
         1,
         false,
@@ -80,7 +81,7 @@ final class NodeProc {
       long number,
       boolean isSole,
       boolean isPlannedRestart,
-      Optional<ServiceDeclaration<?>> service) {
+      Optional<ServiceSpec<?>> service) {
     this.node = node;
     this.id = ProcId.parse(id);
     this.incarnation = new Incarnation(number, node.uid());

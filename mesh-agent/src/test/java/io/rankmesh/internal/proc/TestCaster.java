@@ -13,6 +13,7 @@ import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.messaging.Template;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.routing.AskFailure;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
@@ -109,7 +110,8 @@ final class TestCaster {
       cast.send(
           Router.CLIENT,
           Optional.of(
-              new ReplyAddress(node.address(), id, slot, false, Duration.ofHours(1), false)),
+              new ReplyAddress(
+                  node.address(), id, slot, false, AwakeClock.nanos(), Duration.ofHours(1), false)),
           back ->
               arrived
                   .getRef()

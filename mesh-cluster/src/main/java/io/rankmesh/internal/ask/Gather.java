@@ -15,10 +15,12 @@ import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.concurrent.SerialExecutor;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.messaging.Outbox;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.internal.messaging.SentRequests;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.wire.PayloadCodec;
@@ -38,7 +40,6 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -60,18 +61,12 @@ public final class Gather<R> implements WorldWatch.Listener {
   private final Recipients recipients;
   private final CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> settled;
   private final Queue<Cancellable> timers = new ConcurrentLinkedQueue<>();
-  private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
-
-  /**
-   * The number of unhandled events. It starts at 1, so that none is handled before {@link #start}
-   * ends.
-   */
-  private final AtomicInteger unhandled = new AtomicInteger(1);
-
-  private final Executor threads;
+  private final SerialExecutor events;
 
   /** Where the requests to a service wait. Such a request survives the loss of its rank's proc. */
   private final Optional<Outbox> outbox;
+
+  private final SentRequests sent = new SentRequests();
 
   /** The incarnation that has begun to handle the request, for each such rank of a service. */
   private final Map<Integer, Long> delivered = new HashMap<>();
@@ -112,8 +107,9 @@ public final class Gather<R> implements WorldWatch.Listener {
       Request<R, ?> request,
       CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> settled) {
     this.system = system;
-    this.threads =
-        request.sink().callsApplication() ? Callbacks.threads() : MeshProps.executor(system);
+    this.events =
+        new SerialExecutor(
+            request.sink().callsApplication() ? Callbacks.threads() : MeshProps.executor(system));
     this.timing = timing;
     this.settled = settled;
     this.state = new GatherState<>(request, new PayloadCodec(system));
@@ -157,6 +153,10 @@ public final class Gather<R> implements WorldWatch.Listener {
    * casts. The timeouts start when it has been serialized.
    */
   void start(Request<R, ?> request, WorldWatch world) {
+    events.runFirst(() -> watchAndSend(request, world));
+  }
+
+  private void watchAndSend(Request<R, ?> request, WorldWatch world) {
     try {
       watch = world;
       CachedWorld known = world.add(this);
@@ -174,11 +174,8 @@ public final class Gather<R> implements WorldWatch.Listener {
                 .toList());
         send(request);
       }
-      if (unhandled.decrementAndGet() > 0) {
-        threads.execute(this::handle);
-      }
-    } catch (RuntimeException | Error e) { // such as an OutOfMemoryError for a large request
-      settled.completeExceptionally(e);
+    } catch (Throwable e) { // such as an OutOfMemoryError for a large request
+      settled.completeExceptionally(Throwables.readable(e));
     }
   }
 
@@ -194,7 +191,8 @@ public final class Gather<R> implements WorldWatch.Listener {
         (failures, error) -> {
           refs.close(id, handler);
           if (error != null) {
-            outbox.ifPresent(waiting -> waiting.withdraw(id, recipients.ranks(), () -> {}));
+            sent.close();
+            outbox.ifPresent(waiting -> waiting.withdraw(id, recipients.ranks()));
           }
           timers.forEach(Cancellable::cancel);
         });
@@ -203,6 +201,7 @@ public final class Gather<R> implements WorldWatch.Listener {
         request.messages().prepare(new AskMessages.Caller(router, refs, recipients, id));
     long bytes = messages.cast().transferBytes();
     Duration timeout = request.timeout().forSize(bytes);
+    long sentAt = AwakeClock.nanos();
     long now = timing.clock().getAsLong();
     deadlines = new Deadlines(timeout, request.idleTimeout().forSize(bytes), now);
     ReplyAddress replyTo =
@@ -211,8 +210,10 @@ public final class Gather<R> implements WorldWatch.Listener {
             id,
             messages.slot(),
             messages.expectsStatus(),
+            sentAt,
             timeout,
             request.timeout().isLongRunning());
+    messages.cast().recordIn(sent);
     messages
         .cast()
         .send(
@@ -338,22 +339,28 @@ public final class Gather<R> implements WorldWatch.Listener {
       checkDeadlinesAfter(Math.max(0, deadlines().remaining(timing.clock().getAsLong())));
       return;
     }
-    if (outbox.isEmpty()) {
-      timeOut(expired.get());
-      return;
+    outbox.ifPresent(this::failUnsent);
+    for (int position : state.outstanding().toArray()) {
+      state.onTimeout(position, expired.get());
     }
+  }
+
+  /**
+   * Withdraws the requests that still wait for their rank, and fails them as certainly undelivered.
+   */
+  private void failUnsent(Outbox waiting) {
+    sent.close();
     int[] undelivered =
         state
             .outstanding()
             .map(position -> recipients.ranks()[position])
             .filter(rank -> !delivered.containsKey(rank))
             .toArray();
-    outbox.get().withdraw(id, undelivered, () -> enqueue(() -> timeOut(expired.get())));
-  }
-
-  private void timeOut(String why) {
-    for (int position : state.outstanding().toArray()) {
-      state.onTimeout(position, why);
+    waiting.withdraw(id, undelivered);
+    for (int rank : undelivered) {
+      if (!sent.contains(rank)) {
+        state.onFailure(AskFailure.undeliverable(rank, waiting.whyUnavailable(rank)));
+      }
     }
   }
 
@@ -365,16 +372,7 @@ public final class Gather<R> implements WorldWatch.Listener {
   }
 
   private void enqueue(Runnable change) {
-    events.add(change);
-    if (unhandled.getAndIncrement() == 0) {
-      threads.execute(this::handle);
-    }
-  }
-
-  private void handle() {
-    do {
-      apply(events.remove());
-    } while (unhandled.decrementAndGet() > 0);
+    events.execute(() -> apply(change));
   }
 
   /**

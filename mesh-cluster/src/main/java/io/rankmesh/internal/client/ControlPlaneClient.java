@@ -11,6 +11,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.admin.ShutdownReport;
@@ -23,7 +24,6 @@ import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.client.RetriedRequest.Request;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.membership.NodeActors;
-import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
@@ -266,9 +266,9 @@ public final class ControlPlaneClient {
   }
 
   /** Returns this client's connection to a service. The first declaration of the name starts it. */
-  public ServiceClient service(ServiceDeclaration<?> declaration) {
+  public ServiceClient service(ServiceSpec<?> declaration) {
     return services.computeIfAbsent(
-        declaration.name(), first -> ServiceClient.start(this, declaration));
+        declaration.id(), first -> ServiceClient.start(this, declaration));
   }
 
   void forget(WorldWatch watch) {

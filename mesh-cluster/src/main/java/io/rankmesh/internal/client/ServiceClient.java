@@ -2,8 +2,13 @@ package io.rankmesh.internal.client;
 
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorSystem;
+import akka.cluster.Cluster;
+import akka.cluster.Cluster$;
+import io.rankmesh.MeshRoles;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.ServiceUnavailable;
+import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldSnapshot;
@@ -14,6 +19,7 @@ import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.host.ShutdownTimes;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.messaging.Outbox;
@@ -21,7 +27,6 @@ import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.internal.messaging.Router;
-import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.protocol.PendingRuns;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
@@ -31,7 +36,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import scala.jdk.javaapi.DurationConverters;
 
 /**
  * A node's connection to one service, which lasts as long as the node. It tells the service's
@@ -40,46 +44,42 @@ import scala.jdk.javaapi.DurationConverters;
 public final class ServiceClient implements Outbox.Directory {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceClient.class);
 
-  private final ServiceDeclaration<?> declaration;
+  private final ServiceSpec<?> declaration;
   private final WorldWatch watch;
   private final Links links;
   private final Outbox outbox;
 
-  private ServiceClient(ControlPlaneClient client, ServiceDeclaration<?> declaration) {
+  private ServiceClient(ControlPlaneClient client, ServiceSpec<?> declaration) {
     this.declaration = declaration;
-    this.watch = WorldWatch.ofName(client, declaration.name());
+    this.watch = WorldWatch.ofName(client, declaration.id());
     this.links = Links.get(client.system());
     this.outbox = new Outbox(Router.get(client.system()), ReplyRefs.get(client.system()), this);
   }
 
   /**
    * Subscribes to a service. When the node shuts down, its waiting messages get the phase in which
-   * Sharding flushes its own, and are then returned. The members on this node have stopped by then.
+   * Sharding flushes its own, and are then returned.
    */
-  static ServiceClient start(ControlPlaneClient client, ServiceDeclaration<?> declaration) {
+  static ServiceClient start(ControlPlaneClient client, ServiceSpec<?> declaration) {
     ServiceClient service = new ServiceClient(client, declaration);
     service.watch.add(service::onChange);
     service.watch.start();
     Outbox outbox = service.outbox;
 
-    String task = "mesh-service-" + declaration.name();
+    String task = "mesh-service-" + declaration.id();
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(client.system());
-    Duration linger =
-        DurationConverters.toJava(
-                shutdown.timeout(CoordinatedShutdown.PhaseClusterShardingShutdownRegion()))
-            .multipliedBy(3)
-            .dividedBy(4);
+    Duration linger = ShutdownTimes.of(client.system()).overtime();
     shutdown.addTask(
         CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
         task,
-        () -> Background.completeOnTimeout(outbox.whenEmpty(), Done.getInstance(), linger));
+        () -> Background.completeOnTimeout(outbox.flush(), Done.getInstance(), linger));
     shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), task, outbox::close);
     Futures.always(client.pending(), outbox::close);
     return service;
   }
 
   /** Returns the first declaration of the service on this node. */
-  public ServiceDeclaration<?> declaration() {
+  public ServiceSpec<?> declaration() {
     return declaration;
   }
 
@@ -88,7 +88,7 @@ public final class ServiceClient implements Outbox.Directory {
   }
 
   Receivers members(Slice slice) {
-    WorldId world = declaration.name();
+    WorldId world = declaration.id();
     List<Target> inboxes =
         slice
             .baseRanks()
@@ -127,6 +127,24 @@ public final class ServiceClient implements Outbox.Directory {
                     proc.node(),
                     proc.incarnation().number(),
                     proc.health() instanceof ProcHealth.Alive));
+  }
+
+  @Override
+  public boolean hasNoHost(int rank) {
+    CachedWorld world = watch.state();
+    return world.isCreated()
+        ? world.rank(rank).pending().filter(PendingRuns::awaitHost).isPresent()
+        : isAlone();
+  }
+
+  /** Returns whether this node is a host, and its cluster has no other member. */
+  private boolean isAlone() {
+    ActorSystem<?> system = watch.client().system();
+    if (!system.classicSystem().hasExtension(Cluster$.MODULE$)) {
+      return false;
+    }
+    Cluster cluster = Cluster.get(system);
+    return cluster.selfMember().hasRole(MeshRoles.HOST) && cluster.state().members().size() <= 1;
   }
 
   @Override
@@ -179,7 +197,7 @@ public final class ServiceClient implements Outbox.Directory {
   }
 
   private Optional<FailureCause> refusal(String why) {
-    return Optional.of(new ServiceUnavailable("service " + declaration.name() + ": " + why));
+    return Optional.of(new ServiceUnavailable("service " + declaration.id() + ": " + why));
   }
 
   /** Renews the subscription early, because a new control plane sends no updates before that. */

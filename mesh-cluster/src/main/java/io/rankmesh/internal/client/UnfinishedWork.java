@@ -8,6 +8,7 @@ import akka.actor.typed.ExtensionId;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.concurrent.SerialExecutor;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -92,7 +93,7 @@ public final class UnfinishedWork implements Extension {
    */
   public Executor newHandlerQueue() {
     Executor threads = Callbacks.threads();
-    return new Callbacks(
+    return new SerialExecutor(
         calls -> {
           RunningHandler handler = new RunningHandler();
           runningHandlers.add(handler);

@@ -17,6 +17,7 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.MeshSetup;
+import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.agent.HostAgent;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodeSettings;
@@ -33,7 +34,6 @@ import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
-import io.rankmesh.internal.proc.ServiceDeclaration;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.settings.UnknownSettings;
@@ -260,7 +260,7 @@ public final class MeshNode implements Extension {
   }
 
   /** Lets this node run ranks of a service, if it is a host. */
-  public void declare(ServiceDeclaration<?> service) {
+  public void declare(ServiceSpec<?> service) {
     host.ifPresent(agent -> HostAgent.declare(agent, service));
   }
 

@@ -20,8 +20,8 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.client.UnfinishedWork;
 import io.rankmesh.internal.client.WorldWatch;
-import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.concurrent.SerialExecutor;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.internal.time.Timers;
@@ -59,7 +59,7 @@ public final class MeshSupervisor {
   private final Optional<Consumer<MemberFailure>> failureListener;
 
   /** Calls the listeners in order, and completes the futures that must wait for those calls. */
-  private final Callbacks callbacks;
+  private final Executor callbacks;
 
   private final List<CompletableFuture<List<MemberFailure>>> queries = new ArrayList<>();
   private final MemberCalls calls;
@@ -134,7 +134,7 @@ public final class MeshSupervisor {
     this.failure = failure;
     this.terminated = terminated;
     this.calls = settings.calls();
-    this.callbacks = new Callbacks(threads);
+    this.callbacks = new SerialExecutor(threads);
     this.failureListener = settings.ownership().failureListener();
     this.keepalive = calls.keepalive();
     FailurePolicy policy = settings.ownership().policy();

@@ -35,7 +35,12 @@ final class ProbeProc<M> implements LinkedProc {
     this.probe = kit.createTestProbe(messages);
     this.inbox =
         new MailboxPort(
-            Router.get(kit.system()), this, actor.inbox(), messages, probe.ref(), false);
+            Router.get(kit.system()),
+            this,
+            actor.inbox(),
+            messages,
+            probe.ref(),
+            MailboxPort.Kind.PLAIN);
     Links.get(kit.system()).add(this);
   }
 

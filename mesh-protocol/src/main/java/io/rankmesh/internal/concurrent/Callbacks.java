@@ -1,23 +1,13 @@
 package io.rankmesh.internal.concurrent;
 
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Runs the application's callbacks on threads that they may block. An instance runs its callbacks
- * one at a time and in order. Thread-safe.
- */
-public final class Callbacks implements Executor {
+/** Runs the application's callbacks on threads that they may block. Thread-safe. */
+public final class Callbacks {
   private static final Executor POOL =
       ElasticPool.unbounded(
           "mesh-callback", Math.min(16, Runtime.getRuntime().availableProcessors() + 1));
-
-  private final Executor threads;
-  private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger unfinished = new AtomicInteger();
 
   /**
    * The result of {@link #forCaller}, which each method of the API returns as it is. A stage that
@@ -27,10 +17,7 @@ public final class Callbacks implements Executor {
     protected CallerFuture() {}
   }
 
-  /** Creates a queue of callbacks on an executor that adds threads for the blocked ones. */
-  public Callbacks(Executor threads) {
-    this.threads = threads;
-  }
+  private Callbacks() {}
 
   /** Returns an executor for concurrent callbacks, which get the caller's context class loader. */
   public static Executor threads() {
@@ -62,20 +49,5 @@ public final class Callbacks implements Executor {
     Background.copy(future, copy, threads());
     Futures.always(copy, () -> future.cancel(false));
     return copy;
-  }
-
-  /** Queues a callback, which must handle its own exceptions. */
-  @Override
-  public void execute(Runnable callback) {
-    queue.add(callback);
-    if (unfinished.getAndIncrement() == 0) {
-      threads.execute(this::runQueued);
-    }
-  }
-
-  private void runQueued() {
-    do {
-      queue.remove().run();
-    } while (unfinished.decrementAndGet() > 0);
   }
 }

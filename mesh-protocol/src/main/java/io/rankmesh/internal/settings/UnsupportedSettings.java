@@ -25,6 +25,7 @@ public final class UnsupportedSettings {
           "before-service-unbind",
           "service-stop",
           "before-cluster-shutdown",
+          "cluster-sharding-shutdown-region",
           "before-actor-system-terminate");
 
   private final Config config;

@@ -44,7 +44,8 @@ public final class PayloadCodec {
     Optional<Payload> payload;
     try {
       payload = write(value, out);
-    } catch (Exception | LinkageError | OutOfMemoryError | StackOverflowError e) {
+    } catch (Throwable thrown) { // the application's serializer may throw anything
+      Throwable e = Throwables.readable(thrown);
       throw new IllegalArgumentException(
           "cannot serialize " + type.getTypeName() + ": " + rootCause(e), e);
     }
@@ -95,7 +96,8 @@ public final class PayloadCodec {
     Object value;
     try {
       value = read(payload, isShared);
-    } catch (Exception | LinkageError | OutOfMemoryError | StackOverflowError e) {
+    } catch (Throwable thrown) { // the application's serializer may throw anything
+      Throwable e = Throwables.readable(thrown);
       String name = expected == Object.class ? payload.toString() : expected.getTypeName();
       throw new IllegalArgumentException(
           "cannot read a " + name + ": " + field(e) + rootCause(e), e);

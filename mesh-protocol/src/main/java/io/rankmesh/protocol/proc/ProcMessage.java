@@ -59,11 +59,15 @@ public sealed interface ProcMessage extends ProtocolMessage
    * may repeat the message to shorten the grace period. There is no reply.
    *
    * @param gracePeriod how long the actors may take; they may work through their mailboxes during
-   *     the first half, the member of a service during the first quarter
+   *     the first half
+   * @param leaveGracePeriod the longest grace period that a shutdown of the host would allow. It
+   *     limits the waits for actors that may be idle.
    */
-  record HandOver(String reason, Duration gracePeriod) implements ProcMessage {
+  record HandOver(String reason, Duration gracePeriod, Duration leaveGracePeriod)
+      implements ProcMessage {
     public HandOver {
       Timeouts.check(gracePeriod);
+      Timeouts.check(leaveGracePeriod);
     }
   }
 

@@ -56,7 +56,8 @@ public record MessageEnvelope(
    *     reference; empty if the request already contains that reference
    * @param expectsStatus whether the receiver's node unwraps a {@code StatusReply}. It then replies
    *     with the value, or with an {@link AskFailure} for an error.
-   * @param timeout how long to wait for the reply after the request has arrived; positive
+   * @param sentAtNanos when the timeout began, on the monotonic clock of the caller's node
+   * @param timeout how long the caller waits for the reply; positive
    * @param isLongRunning whether the ask waits for a whole job or task, so that a planned stop does
    *     not wait for its reply
    */
@@ -65,6 +66,7 @@ public record MessageEnvelope(
       String ask,
       Optional<String> slot,
       boolean expectsStatus,
+      long sentAtNanos,
       Duration timeout,
       boolean isLongRunning) {
     public ReplyAddress {

@@ -15,6 +15,7 @@ import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.internal.proc.lifecycle.LogContext;
 import io.rankmesh.testing.TestKits;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -101,7 +102,8 @@ class LogContextTest {
   @Test
   void aThreadKeepsTheValuesOfTheUserButNoneOfAnActorThatItNoLongerRuns() {
     LogContext.install();
-    ActorGuard<String> guard = new ActorGuard<>(TestProc.ID.actor("trainer", 0), () -> true);
+    ActorGuard<String> guard =
+        new ActorGuard<>(TestProc.ID.actor("trainer", 0), () -> true, Optional.empty(), false);
     MDC.put("user", "ada");
     MDC.put("mesh.rank", "7");
     OWN.info("before");

@@ -103,7 +103,7 @@ class ProcMessagesTest {
             Instant.EPOCH),
         new ProcMessage.Stop(
             TestProc.EPOCH, TestProc.INCARNATION, Duration.ZERO, "a test", anyone()),
-        new ProcMessage.HandOver("a test", Duration.ZERO),
+        new ProcMessage.HandOver("a test", Duration.ZERO, Duration.ZERO),
         new ResourceMessage.StopAll("a test"));
   }
 

@@ -10,7 +10,9 @@ import java.util.List;
  * @param to unique id of the receiver's node, or 0 while the sender does not know it
  * @param echo time of the latest {@link LinkAck} received, by the receiver's clock; {@link
  *     #NO_ECHO} if the sender does not want further messages to be delivered
- * @param ackNumber number of that ack
+ * @param clockOffset a lower bound of the receiver's clock minus the sender's, in nanoseconds;
+ *     valid only with an echo
+ * @param ackNumber number of the echoed ack
  * @param number sequence number in this epoch, from 1. A frame without chunks takes no number, and
  *     carries that of the next frame.
  * @param round transmission round in this epoch; starts at 1, and increases with each
@@ -22,6 +24,7 @@ public record Frame(
     long to,
     long epoch,
     long echo,
+    long clockOffset,
     long ackNumber,
     long number,
     long round,
@@ -34,7 +37,7 @@ public record Frame(
 
   /** Returns a FIN, which tells the receiver that the sender needs no further ack. */
   static Frame fin(long from, long to, long epoch) {
-    return new Frame(from, to, epoch, NO_ECHO, ALL_ACKS, 1, 1, false, List.of());
+    return new Frame(from, to, epoch, NO_ECHO, 0, ALL_ACKS, 1, 1, false, List.of());
   }
 
   /** Returns true if this frame is a FIN: the sender exits, or has received the final ack. */

@@ -75,6 +75,15 @@ public final class Inbox {
     return false;
   }
 
+  /**
+   * Converts a time of this node to the sender's clock. The result is too late by about the latency
+   * of the network, however long a message has waited on its way. Valid after a successful {@link
+   * #begin}.
+   */
+  public long senderTime(long now) {
+    return now - echo.clockOffset();
+  }
+
   /** Returns true if the actor may start handling a message now. */
   boolean mayBegin(long now) {
     return target.isForReplies() || echo.isValid(now);

@@ -202,7 +202,7 @@ public final class Outgoing {
           headers.cast().map(slice -> slice.text().length()).orElse(0)
               + headers
                   .replyTo()
-                  .map(to -> to.node().length() + to.ask().length() + 2 * OVERHEAD)
+                  .map(to -> to.node().length() + to.ask().length() + 3 * OVERHEAD)
                   .orElse(0)
               + 3 * headers.replyTo().flatMap(to -> to.slot()).map(String::length).orElse(0)
               + headers.inReplyTo().map(String::length).orElse(0);

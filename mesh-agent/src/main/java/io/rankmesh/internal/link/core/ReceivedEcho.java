@@ -7,6 +7,7 @@ package io.rankmesh.internal.link.core;
 final class ReceivedEcho {
   private long ttl;
   private volatile long until;
+  private volatile long clockOffset;
   private volatile boolean given;
   private volatile boolean over;
 
@@ -21,6 +22,15 @@ final class ReceivedEcho {
       until = renewed;
       given = true;
     }
+  }
+
+  /** Records the {@link Frame#clockOffset} that came with an echo. */
+  void setClockOffset(long offset) {
+    clockOffset = offset;
+  }
+
+  long clockOffset() {
+    return clockOffset;
   }
 
   boolean isValid(long now) {

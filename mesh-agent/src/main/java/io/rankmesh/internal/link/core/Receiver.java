@@ -88,6 +88,7 @@ public final class Receiver {
     }
     isAckDue |= frame.ackRequested() || frame.ackNumber() <= ackNumberBefore;
     if (frame.to() == node.uid() && frame.echo() != Frame.NO_ECHO) {
+      echo.setClockOffset(frame.clockOffset());
       echo.renew(frame.echo());
       rejects.confirmed(frame.ackNumber());
       inboxes.confirmed(frame.ackNumber());

@@ -145,7 +145,17 @@ public final class Sender {
     long round = buffer.window().round();
     long echoed = echo.next();
     mayHaveEchoed |= !echo.isSafe(now);
-    return new Frame(self, peer, epoch, echoed, echo.number(), number, round, ackRequested, chunks);
+    return new Frame(
+        self,
+        peer,
+        epoch,
+        echoed,
+        echo.clockOffset(),
+        echo.number(),
+        number,
+        round,
+        ackRequested,
+        chunks);
   }
 
   /** Processes an ack from the other node. */

@@ -5,10 +5,14 @@ package io.rankmesh.internal.link.core;
  * receiver.
  */
 final class SentEcho {
+  /** Two clocks are assumed to drift apart by at most one part in this many. */
+  private static final long DRIFT_DIVISOR = 1000;
+
   private final long fence;
   private long number = Long.MIN_VALUE;
   private long time = Frame.NO_ECHO;
   private long receivedAt;
+  private long clockOffset;
   private long safeFrom = Long.MIN_VALUE;
   private boolean held;
 
@@ -28,10 +32,22 @@ final class SentEcho {
     }
     number = ack.number();
     if (ack.time() > time) {
+      long sample = ack.time() - now;
+      long aged = clockOffset - (now - receivedAt) / DRIFT_DIVISOR;
+      clockOffset = time == Frame.NO_ECHO || sample - aged > 0 ? sample : aged;
       time = ack.time();
       receivedAt = now;
     }
     return true;
+  }
+
+  /**
+   * Returns a lower bound of the receiver's clock minus the sender's. Each ack gives such a bound,
+   * which is too low by the ack's time in transit. As in NTP's clock filter, the fastest recent ack
+   * counts.
+   */
+  long clockOffset() {
+    return clockOffset;
   }
 
   /** Stops or resumes the echoes. */

@@ -185,7 +185,8 @@ public final class AddressBook {
 
   private Located toControlPlane() {
     Port port =
-        new MailboxPort(router, self, CONTROL_PLANE, SystemMessage.class, controlPlane, false);
+        new MailboxPort(
+            router, self, CONTROL_PLANE, SystemMessage.class, controlPlane, MailboxPort.Kind.PLAIN);
     return new Located(new Route.ToPort(port), Target.ANY_INCARNATION);
   }
 

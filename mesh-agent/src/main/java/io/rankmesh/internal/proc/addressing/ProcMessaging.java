@@ -22,6 +22,7 @@ import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.messaging.MailboxPort;
+import io.rankmesh.internal.messaging.MailboxPort.Kind;
 import io.rankmesh.internal.messaging.Outcome;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.ProcAgentCommand;
@@ -196,14 +197,29 @@ public final class ProcMessaging implements LinkedProc {
     terminated.clear();
   }
 
-  /** Opens the port on which an actor receives the messages of its type. */
-  public void openInbox(ActorId actor, Class<?> messages, ActorRef<?> child) {
+  /** Returns whether a running actor has answered any ask. */
+  public boolean hasReplied(ActorId actor) {
+    MailboxPort inbox = ports.get(actor.inbox());
+    return inbox != null && inbox.hasReplied();
+  }
+
+  /**
+   * Opens the port on which an actor receives the messages of its type, or connects the actor to
+   * the port that its predecessor has left open.
+   */
+  public void openInbox(ActorId actor, Class<?> messages, ActorRef<?> child, boolean isOfService) {
     owners.add(actor);
-    open(actor.inbox(), new MailboxPort(router, this, actor.inbox(), messages, child, true));
+    MailboxPort inherited = ports.get(actor.inbox());
+    if (inherited == null) {
+      Kind kind = isOfService ? Kind.INHERITABLE : Kind.GUARDED;
+      open(actor.inbox(), new MailboxPort(router, this, actor.inbox(), messages, child, kind));
+    } else {
+      inherited.passTo(child);
+    }
   }
 
   <M> void open(PortId port, Class<M> messages, ActorRef<M> receiver) {
-    open(port, new MailboxPort(router, this, port, messages, receiver, false));
+    open(port, new MailboxPort(router, this, port, messages, receiver, Kind.PLAIN));
   }
 
   private void open(PortId id, MailboxPort port) {
@@ -234,6 +250,19 @@ public final class ProcMessaging implements LinkedProc {
    * @param failure how the actor has terminated, if that was unexpected
    */
   public void closeAll(ActorId owner, Optional<String> failure) {
+    forget(owner, failure);
+    close(owner.inbox(), failure);
+  }
+
+  /**
+   * Like {@link #closeAll}, but the messages that the actor has not begun wait for its successor.
+   */
+  public void closeAllButInbox(ActorId owner, Optional<String> failure) {
+    forget(owner, failure);
+    requireNonNull(ports.get(owner.inbox())).failBegunRequests(failure);
+  }
+
+  private void forget(ActorId owner, Optional<String> failure) {
     if (awaitsSpawns) {
       terminated.add(owner);
     }
@@ -241,7 +270,7 @@ public final class ProcMessaging implements LinkedProc {
     Optional.ofNullable(members.remove(owner)).ifPresent(Rendezvous::end);
     listeners.remove(owner);
     ports.keySet().stream()
-        .filter(port -> port.owner().equals(owner))
+        .filter(port -> port.owner().equals(owner) && port.index() != PortId.INBOX)
         .forEach(port -> close(port, failure));
   }
 

@@ -82,6 +82,7 @@ public record ActorRequests(
             spawn.name(),
             origin,
             spawn.messages(),
+            Optional.empty(),
             (ports, runtime) -> spawn.behavior().apply(ports))
         .whenComplete(
             (reference, failure) -> {
@@ -184,6 +185,7 @@ public record ActorRequests(
         name,
         origin,
         type.messages(),
+        type.stopMessage(),
         (ports, runtime) -> {
           Object decoded = decode(unread.getAndSet(null), type);
           SpawnContext context =

@@ -1,6 +1,8 @@
 package io.rankmesh.internal.proc.agent;
 
 import akka.Done;
+import akka.actor.typed.ChildFailed;
+import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.admin.ProcHealth;
@@ -8,6 +10,7 @@ import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.addressing.ProcMessaging;
+import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
 import io.rankmesh.internal.proc.lifecycle.MailboxMarker;
@@ -15,6 +18,8 @@ import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.proc.ProcMessage.HandOver;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -23,9 +28,18 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The extra steps with which a proc avoids losing messages when it stops for a planned restart or
- * move. The proc closes its inboxes, and stops each actor once it has finished its mailbox and
- * replied to its asks. After half of the grace period, it stops the remaining actors, which leaves
- * them time to clean up.
+ * move. The proc closes its inboxes, and asks each actor to stop once it has finished its mailbox
+ * and replied to its asks, or after half of the grace period.
+ *
+ * <p>An actor that is working through what it has taken may use the whole grace period: new
+ * messages would wait behind that work anyway. Any other wait only keeps the rank closed, so it is
+ * limited to a fraction of {@link HandOver#leaveGracePeriod}, whether or not the host is leaving:
+ *
+ * <ul>
+ *   <li>an eighth for the mailbox of a service's member, whose successor can handle the rest;
+ *   <li>a quarter for replies, which may never come;
+ *   <li>a half for the member of a service that was asked to stop, and does nothing.
+ * </ul>
  */
 public final class Handover {
   /** Interval of the checks for outstanding replies and messages. */
@@ -39,6 +53,7 @@ public final class Handover {
   private Optional<ProcLost> reason = Optional.empty(); // present if the stop is planned
   private boolean isWaiting;
   private Duration gracePeriod = Duration.ZERO;
+  private Duration leaveGracePeriod = Duration.ZERO;
 
   public Handover(
       ActorContext<ProcAgentCommand> context,
@@ -59,9 +74,10 @@ public final class Handover {
     reason = Optional.of(why);
     Links.get(context.getSystem()).handOver(setup.proc(), setup.incarnation().number());
     isWaiting = true;
+    leaveGracePeriod = request.leaveGracePeriod();
     messaging.closeInboxes(why);
     for (GuardedActor actor : actors.running()) {
-      ProcAgentCommand finished = new ProcAgentCommand.HandedOver(actor.id(), actor.ref());
+      ProcAgentCommand finished = new ProcAgentCommand.HandedOver(actor.ref(), Optional.empty());
       actor.ref().tell(new MailboxMarker(context.getSelf(), finished, OptionalLong.empty()));
     }
     startTimers(request.gracePeriod());
@@ -80,23 +96,71 @@ public final class Handover {
     gracePeriod = period;
     ProcAgentCommand mailboxes = new ProcAgentCommand.MailboxTimeout();
     ProcAgentCommand replies = new ProcAgentCommand.HandoverTimeout();
-    timers.startSingleTimer(List.of(mailboxes, period), mailboxes, period.dividedBy(4));
+    timers.startSingleTimer(
+        List.of(mailboxes, period),
+        mailboxes,
+        Collections.min(List.of(period.dividedBy(4), leaveGracePeriod.dividedBy(8))));
     timers.startSingleTimer(List.of(replies, period), replies, period.dividedBy(2));
   }
 
-  /** Stops the actor when it has replied to its asks. */
+  /**
+   * Lets the member of a service begin no further message of the mesh. The senders get these
+   * messages back, and send them to the member's successor.
+   */
+  public void returnMailboxOfService() {
+    actors.running().stream()
+        .map(GuardedActor::guard)
+        .filter(ActorGuard::isOfService)
+        .forEach(ActorGuard::skipDeliveries);
+  }
+
+  /**
+   * Asks the actor to stop when it has replied to its asks. One with a stop message is asked at
+   * once, because it may hold back replies until then.
+   */
   public void onHandedOver(ProcAgentCommand.HandedOver done) {
-    if (isWaiting && messaging.owesReply(done.actor())) {
-      timers.startSingleTimer(done, POLL);
+    actors
+        .find(done.ref())
+        .ifPresent(actor -> stopAfterReplies(actor, done.since().orElseGet(setup::awakeTime)));
+  }
+
+  private void stopAfterReplies(GuardedActor actor, Instant since) {
+    if (isWaiting
+        && !actor.guard().hasStopMessage()
+        && setup.awakeTime().isBefore(since.plus(leaveGracePeriod.dividedBy(4)))
+        && messaging.owesReply(actor.id())) {
+      timers.startSingleTimer(
+          new ProcAgentCommand.HandedOver(actor.ref(), Optional.of(since)), POLL);
     } else {
-      context.stop(done.ref());
+      actor.askToStop(
+          actor.guard().isOfService()
+              ? Optional.of(leaveGracePeriod.dividedBy(2))
+              : Optional.empty());
     }
   }
 
-  /** Stops all actors after their current message, whether or not the stop is planned. */
+  /**
+   * Asks all actors to stop without finishing their mailboxes, whether or not the stop is planned.
+   */
   public void stopActors() {
     isWaiting = false;
-    actors.running().forEach(actor -> context.stop(actor.ref()));
+    actors.running().forEach(GuardedActor::askToStopNow);
+  }
+
+  /** Warns if a planned stop has ended an actor that still owed replies and has no stop message. */
+  public void onTerminated(Terminated signal) {
+    actors
+        .find(signal.getRef())
+        .filter(actor -> reason.isPresent() && !(signal instanceof ChildFailed))
+        .filter(actor -> !actor.guard().hasStopMessage() && messaging.owesReply(actor.id()))
+        .ifPresent(
+            actor ->
+                context
+                    .getLog()
+                    .warn(
+                        "{}: was stopped before it had answered all asks; if it was still working on them, declare a stop message with withStopMessage, or {}",
+                        actor.id(),
+                        ActorLifecycle.RAISE_SHUTDOWN_TIMEOUT));
   }
 
   /**

@@ -46,19 +46,17 @@ final class ActorErrors {
   }
 
   /**
-   * Throws an {@link ActorFailure} in place of a failure that would affect more than its actor: an
+   * Returns an {@link ActorFailure} in place of a failure that would affect more than its actor: an
    * Error, or an exception that throws when Akka reads its message in the actor's parent.
    */
-  static void replace(Throwable failure) {
+  static Optional<RuntimeException> substitute(Throwable failure) {
     if (failure instanceof OutOfMemoryError) {
       releaseReserve();
     }
     if (!Throwables.isReadable(failure)) {
-      throw new ActorFailure(failure);
+      return Optional.of(new ActorFailure(failure));
     }
-    if (failure instanceof Error error) {
-      throw new ActorFailure(error);
-    }
+    return failure instanceof Error error ? Optional.of(new ActorFailure(error)) : Optional.empty();
   }
 
   private static synchronized void releaseReserve() {

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.proc.lifecycle;
 
+import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
 import akka.actor.typed.PostStop;
@@ -11,6 +12,7 @@ import io.rankmesh.admin.Inspection.ActorChildren;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.topology.ActorId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +20,8 @@ import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Intercepts all messages and signals of a user actor. The guard records which thread runs the
@@ -26,20 +30,84 @@ import org.jspecify.annotations.Nullable;
  * guard skips a message that has been returned to its sender or will be retransmitted. After the
  * lease of its host has expired, an actor receives only PostStop, to release its resources.
  *
- * <p>Each message costs four writes, a compare-and-set and a clock read.
+ * <p>The guard also stops its actor in order, so that the actor finishes what it has taken. It
+ * passes on the actor's stop message, or else the signal that Akka Persistence knows.
+ *
+ * <p>Each message costs a few writes, a compare-and-set and a clock read.
  */
 public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
+  private static final Logger LOG = LoggerFactory.getLogger(ActorGuard.class);
+
+  /** The interval at which a request to stop is repeated until the actor has stopped. */
+  private static final Duration STOP_INTERVAL = Duration.ofMillis(200);
+
   private final ActorThread thread;
   private final BooleanSupplier mayRun;
+  private final Optional<M> stopMessage;
+  private final boolean isOfService;
   private volatile Optional<akka.actor.ActorContext> started = Optional.empty();
-  private @Nullable Delivery handed; // accessed only by the thread that runs the actor
   private volatile boolean skipsDeliveries;
-  private OptionalLong skippedAt = OptionalLong.empty();
+  private volatile boolean skipsMailbox;
+  private volatile Optional<Failure> failure = Optional.empty();
 
-  public ActorGuard(ActorId actor, BooleanSupplier mayRun) {
+  // Accessed only by the thread that runs the actor.
+  private @Nullable Delivery handed;
+  private OptionalLong skippedAt = OptionalLong.empty();
+  private boolean isRunning;
+  private boolean isStopping;
+  private Duration idle = Duration.ZERO; // counted only while the actor is stopping
+
+  /**
+   * Asks an actor to stop.
+   *
+   * @param idleTimeout how long the actor may then go without a message before it is stopped by
+   *     force
+   */
+  record Stop(Optional<Duration> idleTimeout) implements DeadLetterSuppression {}
+
+  private record RepeatStop(Stop request) implements DeadLetterSuppression {}
+
+  /** Where the member of a service has thrown an exception after its start. */
+  public enum Failure {
+    /** In a cast, an ask, a message by name or a stashed message. */
+    IN_MESSAGE,
+    /** Anywhere else, such as in a timer or a signal. */
+    BY_ITSELF
+  }
+
+  /**
+   * @param isOfService whether the actor is the member of a service. Its exceptions are not logged
+   *     after its start, because each message may cause one; see {@link #unloggedFailure}.
+   */
+  public ActorGuard(
+      ActorId actor, BooleanSupplier mayRun, Optional<M> stopMessage, boolean isOfService) {
     super(Object.class);
     this.thread = new ActorThread(actor);
     this.mayRun = mayRun;
+    this.stopMessage = stopMessage;
+    this.isOfService = isOfService;
+  }
+
+  public boolean hasStopMessage() {
+    return stopMessage.isPresent();
+  }
+
+  public boolean isOfService() {
+    return isOfService;
+  }
+
+  /** Returns where the actor has failed, if the caller has to log that failure. */
+  public Optional<Failure> unloggedFailure() {
+    return failure;
+  }
+
+  /**
+   * Lets a {@link Stop} pass the messages ahead of it. An actor that has work to finish still gets
+   * those that were sent to its ActorRef, such as the replies of its journal.
+   */
+  void skipMailbox() {
+    skipsDeliveries = true;
+    skipsMailbox = true;
   }
 
   /**
@@ -63,6 +131,9 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   @Override
   public Behavior<M> aroundReceive(
       TypedActorContext<Object> context, Object message, ReceiveTarget<M> target) {
+    if (isRunning) { // unstashAll(Behaviors.same()) passes each message through all interceptors
+      return target.apply(context, messages(message));
+    }
     if (!mayRun.getAsBoolean()) {
       // Send the message to dead letters, as for a stopped actor. A Delivery goes back to its
       // sender when its port closes.
@@ -72,11 +143,24 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     if (message instanceof MailboxMarker marker) {
       return onMarker(marker);
     }
+    if (message instanceof Stop stop) {
+      return isStopping ? Behaviors.same() : onStop(context, stop, target);
+    }
+    if (message instanceof RepeatStop repeat) {
+      return onStop(context, repeat.request(), target);
+    }
+    if (skipsMailbox && hasNothingToFinish(context)) {
+      context.asJava().getSystem().deadLetters().tell(message);
+      return Behaviors.stopped();
+    }
     if (!(message instanceof Delivery delivery)) {
       return receive(context, message, target);
     }
     if (skipsDeliveries || !delivery.begin()) {
       skippedAt = OptionalLong.of(AwakeClock.nanos());
+      return Behaviors.same();
+    }
+    if (delivery.dropIfExpired()) {
       return Behaviors.same();
     }
     handed = delivery;
@@ -85,6 +169,47 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     } finally {
       handed = null;
     }
+  }
+
+  private boolean hasNothingToFinish(TypedActorContext<Object> context) {
+    return stopMessage.isEmpty() && !BehaviorInternals.mayHaveStash(context);
+  }
+
+  private Behavior<M> onStop(
+      TypedActorContext<Object> context, Stop stop, ReceiveTarget<M> target) {
+    if (hasNothingToFinish(context)) {
+      return Behaviors.stopped();
+    }
+    boolean isFirst = !isStopping;
+    isStopping = true;
+    skipsDeliveries = true;
+    idle = isFirst ? Duration.ZERO : idle.plus(STOP_INTERVAL);
+    if (stop.idleTimeout().filter(limit -> idle.compareTo(limit) > 0).isPresent()) {
+      warnOfForcedStop(
+          "it has handled no message for " + idle.toMillis() + " ms",
+          ActorLifecycle.RAISE_SHUTDOWN_TIMEOUT);
+      return Behaviors.stopped();
+    }
+    context.asJava().scheduleOnce(STOP_INTERVAL, context.asJava().getSelf(), new RepeatStop(stop));
+    if (stopMessage.isEmpty()) {
+      return run(Stop.class, () -> BehaviorInternals.signalStop(context).narrow());
+    }
+    return isFirst ? receive(context, stopMessage.get(), target) : Behaviors.same();
+  }
+
+  /** Logs that the actor is stopped before it has finished. May be called on any thread. */
+  void warnOfForcedStop(String why, String forMoreTime) {
+    LOG.warn(
+        "{}: did not stop in time, and is stopped by force, which loses what it has stashed: {}; {}, or {}",
+        thread.actor(),
+        why,
+        stopMessage
+            .map(
+                stop ->
+                    "let it return Behaviors.stopped() soon after its stop message "
+                        + stop.getClass().getSimpleName())
+            .orElse("give it less work at a time, declare a stop message with withStopMessage"),
+        forMoreTime);
   }
 
   private Behavior<M> onMarker(MailboxMarker marker) {
@@ -97,6 +222,7 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
 
   private Behavior<M> receive(
       TypedActorContext<Object> context, Object message, ReceiveTarget<M> target) {
+    idle = Duration.ZERO;
     return run(message.getClass(), () -> target.apply(context, messages(message)));
   }
 
@@ -111,9 +237,13 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   @Override
   public Behavior<M> aroundSignal(
       TypedActorContext<Object> context, Signal signal, SignalTarget<M> target) {
+    if (isRunning) {
+      return target.apply(context, signal);
+    }
     if (!(signal instanceof PostStop) && !mayRun.getAsBoolean()) {
       return Behaviors.same();
     }
+    idle = Duration.ZERO;
     return run(signal.getClass(), () -> target.apply(context, signal));
   }
 
@@ -123,12 +253,22 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
    */
   private Behavior<M> run(@Nullable Class<?> what, Supplier<Behavior<M>> code) {
     thread.enter(what);
+    isRunning = true;
     try {
       return code.get();
     } catch (Throwable e) {
-      ActorErrors.replace(e);
+      Optional<RuntimeException> substitute = ActorErrors.substitute(e);
+      if (isOfService && what != null && !PostStop.class.isAssignableFrom(what)) {
+        boolean isInMessage = handed != null || BehaviorInternals.isFromStash(e);
+        failure = Optional.of(isInMessage ? Failure.IN_MESSAGE : Failure.BY_ITSELF);
+        return BehaviorInternals.failWithoutLogging(substitute.isPresent() ? substitute.get() : e);
+      }
+      if (substitute.isPresent()) {
+        throw substitute.get();
+      }
       throw e;
     } finally {
+      isRunning = false;
       thread.leave();
     }
   }

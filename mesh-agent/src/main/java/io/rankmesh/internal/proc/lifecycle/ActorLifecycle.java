@@ -11,6 +11,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorRuntime;
 import io.rankmesh.actor.FailureCause.OwnerTimedOut;
 import io.rankmesh.actor.Ports;
+import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.Inspection.ActorChildren;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.proc.ProcAgentCommand;
@@ -54,6 +55,10 @@ import org.slf4j.LoggerFactory;
  * slow or throw. An actor that does not stop in time is interrupted.
  */
 public final class ActorLifecycle {
+  /** The remedy for an actor that needs more time than the shutdown of its node would leave it. */
+  public static final String RAISE_SHUTDOWN_TIMEOUT =
+      "raise akka.coordinated-shutdown.phases.service-stop.timeout";
+
   /** The assumed upper bound of the time between the arrival of a request and its handling. */
   private static final Duration IN_AGENTS_MAILBOX = Duration.ofSeconds(1);
 
@@ -87,7 +92,11 @@ public final class ActorLifecycle {
       Class<?> messages,
       CompletableFuture<ActorRef<Object>> begun,
       AtomicReference<Optional<String>> refusal,
-      List<StopRequest> stops) {}
+      List<StopRequest> stops) {
+    GuardedActor view() {
+      return new GuardedActor(guard.thread().actor(), ref, guard, runtime, messages);
+    }
+  }
 
   /**
    * A running actor, for observers.
@@ -99,7 +108,22 @@ public final class ActorLifecycle {
       ActorRef<Object> ref,
       ActorGuard<?> guard,
       GuardedRuntime runtime,
-      Class<?> messages) {}
+      Class<?> messages) {
+    /**
+     * Asks the actor to stop after its mailbox. Only the first request has an effect.
+     *
+     * @param idleTimeout how long it may then go without a message before it is stopped by force
+     */
+    public void askToStop(Optional<Duration> idleTimeout) {
+      ref.tell(new ActorGuard.Stop(idleTimeout));
+    }
+
+    /** Asks the actor to stop after its current message, and the work that it has already taken. */
+    public void askToStopNow() {
+      guard.skipMailbox();
+      askToStop(Optional.empty());
+    }
+  }
 
   /**
    * A terminated actor, for observers.
@@ -154,7 +178,18 @@ public final class ActorLifecycle {
       String name,
       Origin origin,
       Class<M> messages,
+      Optional<M> stopMessage,
       BiFunction<Ports, ActorRuntime, Behavior<M>> behavior) {
+    return start(name, origin, messages, stopMessage, behavior, /* isOfService= */ false);
+  }
+
+  private <M> CompletableFuture<ActorRef<Object>> start(
+      String name,
+      Origin origin,
+      Class<M> messages,
+      Optional<M> stopMessage,
+      BiFunction<Ports, ActorRuntime, Behavior<M>> behavior,
+      boolean isOfService) {
     Optional<String> obstacle = ledger.start(name, origin, setup.now());
     if (obstacle.isPresent()) {
       return refused(name, obstacle.get());
@@ -162,7 +197,7 @@ public final class ActorLifecycle {
     ActorErrors.refillReserve();
     ActorId actor = setup.proc().actor(name, 0);
     keepalives.started(actor);
-    ActorGuard<M> guard = new ActorGuard<>(actor, mayRun);
+    ActorGuard<M> guard = new ActorGuard<>(actor, mayRun, stopMessage, isOfService);
     GuardedRuntime runtime =
         new GuardedRuntime(actor, mayRun, this::sendCheckpoint, context.getSystem());
     CompletableFuture<ActorRef<Object>> begun = new CompletableFuture<>();
@@ -172,7 +207,7 @@ public final class ActorLifecycle {
     Supplier<Behavior<M>> factory = () -> create(() -> behavior.apply(ports, runtime), refusal);
     ActorRef<Object> ref =
         context.spawn(
-            Behaviors.intercept(() -> guard, begin(actor, messages, factory)),
+            Behaviors.intercept(() -> guard, begin(actor, messages, isOfService, factory)),
             name,
             MeshProps.on(setup.settings().actorDispatcher()));
     context.watch(ref);
@@ -184,15 +219,21 @@ public final class ActorLifecycle {
   }
 
   /**
-   * Starts an actor for which no caller waits. It may take any time to create its behaviour, and an
-   * exception during that time is an ordinary failure of the actor.
+   * Starts the member of a service. It may take any time to create its behaviour, and an exception
+   * during that time is an ordinary failure of the actor.
    */
-  public <M> void startUnawaited(
-      String name,
-      Origin origin,
-      Class<M> messages,
-      BiFunction<Ports, ActorRuntime, Behavior<M>> behavior) {
-    if (!start(name, origin, messages, behavior).isCompletedExceptionally()) {
+  public <M> void startMember(
+      ServiceSpec<M> service, BiFunction<Ports, ActorRuntime, Behavior<M>> behavior) {
+    String name = service.id().name();
+    Origin origin = new Origin("service", Optional.empty(), setup.proc().rank(), false);
+    if (!start(
+            name,
+            origin,
+            service.messages(),
+            service.stopMessage(),
+            behavior,
+            /* isOfService= */ true)
+        .isCompletedExceptionally()) {
       ActorId actor = setup.proc().actor(name, 0);
       onBegan(new ProcAgentCommand.ActorBegan(actor, requireNonNull(children.get(actor)).ref()));
     }
@@ -220,11 +261,13 @@ public final class ActorLifecycle {
     }
   }
 
-  private <M> Behavior<M> begin(ActorId actor, Class<M> messages, Supplier<Behavior<M>> behavior) {
+  private <M> Behavior<M> begin(
+      ActorId actor, Class<M> messages, boolean isOfService, Supplier<Behavior<M>> behavior) {
     ActorRef<ProcAgentCommand> agent = context.getSelf();
     return Behaviors.setup(
         child -> {
-          messaging.openInbox(actor, messages, child.getSelf()); // before the actor can send
+          // The inbox opens before the actor can send.
+          messaging.openInbox(actor, messages, child.getSelf(), isOfService);
           Behavior<M> created = behavior.get();
           Behavior<M> begun = Behavior.validateAsInitial(Behavior.start(created, child));
           if (Behavior.isAlive(begun)) {
@@ -287,6 +330,10 @@ public final class ActorLifecycle {
     }
   }
 
+  public void onMailboxDrained(ProcAgentCommand.MailboxDrained drained) {
+    find(drained.ref()).ifPresent(actor -> actor.askToStop(Optional.empty()));
+  }
+
   private Child beginStop(StopActor stop) {
     ActorId actor = stop.actor();
     context.getLog().debug("{}: stopping: {}", actor, stop.reason());
@@ -318,8 +365,7 @@ public final class ActorLifecycle {
     StopActor stop = request.stop();
     Child child = requireNonNull(children.get(stop.actor()));
     ledger.interrupted(stop.actor(), stop.timeout(), setup.now());
-    context.stop(child.ref());
-    interrupt(stop.actor());
+    stopByForce(stop.actor(), "raise mesh.client.stop-timeout");
     timers.startSingleTimer(
         request, new ProcAgentCommand.AbortTimeout(request), setup.settings().abortTimeout());
   }
@@ -344,25 +390,29 @@ public final class ActorLifecycle {
       context
           .getLog()
           .info("{}: stopping, because its owner has sent no keepalive in time", orphan);
-      context.stop(beginStop(ownRequest(orphan, ORPHANED)).ref());
+      beginStop(ownRequest(orphan, ORPHANED)).view().askToStopNow();
     }
   }
 
   /** Interrupts all actors that have not stopped within the stop timeout of the proc. */
   public void abortAll(Duration stopTimeout) {
     ledger.abortAll(stopTimeout, setup.now());
-    ledger.aborted().forEach(this::interrupt);
+    String forMoreTime =
+        "raise mesh.client.grace-period, and for the shutdown of a node also "
+            + RAISE_SHUTDOWN_TIMEOUT;
+    ledger.aborted().forEach(actor -> stopByForce(actor, forMoreTime));
   }
 
-  private void interrupt(ActorId actor) {
+  private void stopByForce(ActorId actor, String forMoreTime) {
     Child child = requireNonNull(children.get(actor));
     String doing =
         child
             .guard()
             .thread()
             .activity()
-            .orElse("waiting for its children, or handling many messages");
-    context.getLog().warn("{}: did not stop in time: {}", actor, doing);
+            .orElse("waiting for its children or its writes, or handling many messages");
+    child.guard().warnOfForcedStop(doing, forMoreTime);
+    context.stop(child.ref());
     interrupt(child);
   }
 
@@ -383,10 +433,12 @@ public final class ActorLifecycle {
   /**
    * Handles the termination of a child: records it, and replies to all waiting callers.
    *
+   * @param keepsInbox whether the caller starts a successor at once, which gets the mailbox
    * @param supervise handles the supervision event, and returns false if the proc can't continue
    * @return false if the proc can't continue
    */
-  public boolean onActorTerminated(Terminated signal, Predicate<ActorSupervisionEvent> supervise) {
+  public boolean onActorTerminated(
+      Terminated signal, boolean keepsInbox, Predicate<ActorSupervisionEvent> supervise) {
     ActorId actor = setup.proc().actor(signal.getRef().path().name(), 0);
     Child child = children.remove(actor);
     if (child == null) { // not a user actor
@@ -398,7 +450,11 @@ public final class ActorLifecycle {
     boolean wasInterrupted = ledger.isInterrupted(actor);
     Cause cause = ledger.terminationCause(actor, failure(signal));
     Optional<String> unexpected = unexpected(actor, cause);
-    messaging.closeAll(actor, unexpected);
+    if (keepsInbox) {
+      messaging.closeAllButInbox(actor, unexpected);
+    } else {
+      messaging.closeAll(actor, unexpected);
+    }
     String notStarted =
         requireNonNull(child.refusal().get()).orElse("did not start: " + why(cause));
     String why = hasBegun ? why(cause) : text(actor.name(), notStarted);
@@ -460,16 +516,14 @@ public final class ActorLifecycle {
 
   /** Returns the actors that have not terminated. May be called on any thread. */
   public List<GuardedActor> running() {
-    return children.entrySet().stream()
-        .map(
-            child ->
-                new GuardedActor(
-                    child.getKey(),
-                    child.getValue().ref,
-                    child.getValue().guard,
-                    child.getValue().runtime,
-                    child.getValue().messages))
-        .toList();
+    return children.values().stream().map(Child::view).toList();
+  }
+
+  /** Returns the user actor with this reference, unless its termination has been handled. */
+  public Optional<GuardedActor> find(ActorRef<?> ref) {
+    return Optional.ofNullable(children.get(setup.proc().actor(ref.path().name(), 0)))
+        .filter(child -> child.ref().equals(ref))
+        .map(Child::view);
   }
 
   /** Returns the actor that terminated most recently. May be called on any thread. */

@@ -47,7 +47,7 @@ class FrameSizeTest {
         Optional.of(cast),
         Optional.of(
             new ReplyAddress(
-                "node", "ask", Optional.of("to"), false, Duration.ofSeconds(1), false)),
+                "node", "ask", Optional.of("to"), false, 0, Duration.ofSeconds(1), false)),
         Optional.of("x".repeat(bytes - label - replyTo - cast.text().length())));
   }
 

@@ -25,7 +25,7 @@ class ReceiverTest {
     if (number == 1) {
       chunks.add(0, NAME);
     }
-    return new Frame(1, TestLink.RECEIVER, 1, echo, 0, number, 1, false, chunks);
+    return new Frame(1, TestLink.RECEIVER, 1, echo, 0, 0, number, 1, false, chunks);
   }
 
   private Chunk chunk(int number) {
@@ -78,7 +78,7 @@ class ReceiverTest {
         .extracting(LinkAck::accepted, LinkAck::echoState)
         .containsExactly(1L, EchoState.EXPIRED);
     link.receiver.onFrame(frame(link.now - 1000 * TestLink.MILLI, 2, chunk(2)), link.now);
-    link.receiver.onFrame(new Frame(1, 0, 1, link.now, 0, 3, 1, false, List.of()), link.now);
+    link.receiver.onFrame(new Frame(1, 0, 1, link.now, 0, 0, 3, 1, false, List.of()), link.now);
     ack();
     assertThat(link.box(1).messages).isEmpty();
 
@@ -105,7 +105,7 @@ class ReceiverTest {
     link.box(1);
     link.receiver.onFrame(frame(link.now, 1, chunk(1)), link.now);
     Inbox before = link.box(1).inboxes.get(0);
-    Frame next = new Frame(1, 2, 2, link.now, 0, 1, 1, false, List.of(NAME, chunk(1)));
+    Frame next = new Frame(1, 2, 2, link.now, 0, 0, 1, 1, false, List.of(NAME, chunk(1)));
     link.receiver.onFrame(next, link.now);
     link.receiver.onFrame(frame(link.now, 2, chunk(2)), link.now);
 
@@ -147,7 +147,7 @@ class ReceiverTest {
     assertThat(second.rejects()).isEqualTo(first.rejects());
 
     link.receiver.onFrame(
-        new Frame(1, 2, 1, second.time(), first.number(), 2, 1, false, List.of()), link.now);
+        new Frame(1, 2, 1, second.time(), 0, first.number(), 2, 1, false, List.of()), link.now);
 
     assertThat(link.receiver.isBusy()).isFalse();
   }
@@ -166,7 +166,7 @@ class ReceiverTest {
     assertThat(ack.echoState()).isEqualTo(EchoState.DUE);
 
     link.receiver.onFrame(
-        new Frame(1, 2, 1, link.now, ack.number(), 2, 1, false, List.of()), link.now);
+        new Frame(1, 2, 1, link.now, 0, ack.number(), 2, 1, false, List.of()), link.now);
     assertThat(ack().rejects()).hasSize(200);
   }
 

@@ -121,7 +121,7 @@ class SenderEndsTest {
   @DisplayName("RT-5: each probe is answered, so a lost answer does not keep the link down")
   void answersEachProbe() {
     Frame probe =
-        new Frame(1, TestLink.RECEIVER, 7, Frame.NO_ECHO, Long.MIN_VALUE, 1, 1, true, List.of());
+        new Frame(1, TestLink.RECEIVER, 7, Frame.NO_ECHO, 0, Long.MIN_VALUE, 1, 1, true, List.of());
     for (int i = 0; i < 3; i++) {
       link.receiver.onFrame(probe, link.now);
       assertThat(link.receiver.poll(link.now)).isNotNull();
@@ -426,7 +426,7 @@ class SenderEndsTest {
   @DisplayName("RT-5: the answer of a new process proves that the previous one has ended")
   void aNewProcessProvesTheEndOfThePreviousOne() {
     fill();
-    Frame frame = new Frame(1, TestLink.RECEIVER, 1, Frame.NO_ECHO, 0, 7, 1, true, List.of());
+    Frame frame = new Frame(1, TestLink.RECEIVER, 1, Frame.NO_ECHO, 0, 0, 7, 1, true, List.of());
     link.sender.onAck(LinkAck.notMe(OTHER, frame, link.now), link.now);
     assertAllReturned(REMOVED);
   }
@@ -436,7 +436,7 @@ class SenderEndsTest {
   void ignoresOldAcksOfOtherProcesses() {
     fill();
     link.sender.onAck(ack(OTHER, link.now, 1), link.now);
-    Frame old = new Frame(1, 77, 0, Frame.NO_ECHO, 0, 1, 1, true, List.of());
+    Frame old = new Frame(1, 77, 0, Frame.NO_ECHO, 0, 0, 1, 1, true, List.of());
     link.sender.onAck(LinkAck.notMe(OTHER, old, link.now), link.now);
     assertThat(link.returned).isEmpty();
     assertThat(link.sender.stats(0, 0).state()).isEqualTo(State.OPEN);

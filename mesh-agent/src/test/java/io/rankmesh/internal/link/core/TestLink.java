@@ -241,7 +241,8 @@ final class TestLink implements Directory {
     pass(20);
     LinkAck ack = receiver.poll(now);
     sender.onAck(ack, now);
-    receiver.onFrame(new Frame(SENDER, RECEIVER, 1, now, ack.number(), 2, 1, true, List.of()), now);
+    receiver.onFrame(
+        new Frame(SENDER, RECEIVER, 1, now, 0, ack.number(), 2, 1, true, List.of()), now);
     hear();
     wakes = 0;
   }

@@ -13,6 +13,7 @@ import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.compute.transport.Connections;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.internal.settings.MeshProps;
 import java.time.Duration;
 import java.util.List;
@@ -92,7 +93,8 @@ public final class SessionRenewer {
     return ranks
         .actors(Sessions.NAME, Sessions.Command.class)
         .ask(Sessions.Renewed.class, replyTo -> new Sessions.Renew(driver, keys, isLast, replyTo))
-        .withTimeout(interval)
+        // A rank skips an expired request, but a late renewal is of use while the session lasts.
+        .withTimeout(Timeouts.limited(interval.multipliedBy(6)))
         .gather()
         .thenAccept(
             gathered -> {

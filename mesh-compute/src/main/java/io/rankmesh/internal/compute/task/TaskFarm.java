@@ -291,7 +291,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
             if (unsent.isPresent()) {
               onUnsent(worker, unsent.get());
             } else if (gathered.replies().get(0) instanceof Reply.Failure<Report> failure) {
-              onFailure(worker, number, failure);
+              onFailure(request, number, failure);
             } else {
               onReport.accept(gathered.valuesOrThrow().get(0));
             }
@@ -361,10 +361,12 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
       }
     }
 
-    private void onFailure(int worker, long number, Reply.Failure<Report> failure) {
+    private void onFailure(
+        TaskScheduler.Request request, long number, Reply.Failure<Report> failure) {
+      int worker = request.worker();
       FailureCause cause = failure.cause();
       if (cause instanceof FailureCause.NoReply) {
-        ask(new TaskScheduler.Request(worker, List.of(), List.of()), number);
+        ask(request, number); // with its items, because it may have expired before it arrived
       } else if (cause instanceof FailureCause.WorldTerminated) {
         abort(failure.message());
       } else if (cause instanceof FailureCause.InvalidReply && scheduler.hasItems(worker)) {

@@ -1,0 +1,117 @@
+package io.rankmesh.actor;
+
+import static java.util.Objects.requireNonNull;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.japi.function.Function;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import java.util.Optional;
+
+/**
+ * The declaration of a service, for {@code Mesh.service}. It corresponds to the {@code Entity} of
+ * Cluster Sharding. Immutable.
+ *
+ * <pre>{@code
+ * ServiceSpec<Command> ledger =
+ *     ServiceSpec.of("ledger", "part=6", Command.class, spawn -> Ledger.create(spawn, pool))
+ *         .withStopMessage(new Ledger.Stop());
+ * }</pre>
+ *
+ * <p>A declaration never leaves its node, so it may use any of the node's objects.
+ *
+ * @param <M> type of the messages that the members accept
+ */
+public final class ServiceSpec<M> {
+  /** The most ranks of a service. A single node must be able to run all of them. */
+  private static final int MAX_RANKS = 10_000;
+
+  private final WorldId id;
+  private final Shape shape;
+  private final Class<M> messages;
+  private final Function<SpawnContext, Behavior<M>> behavior;
+  private final Optional<M> stopMessage;
+
+  private ServiceSpec(
+      WorldId id,
+      Shape shape,
+      Class<M> messages,
+      Function<SpawnContext, Behavior<M>> behavior,
+      Optional<M> stopMessage) {
+    if (id.isReserved() || id.name().equals(ProcMessage.AGENT_NAME)) {
+      throw new IllegalArgumentException(
+          "service "
+              + id
+              + ": the name is reserved; choose one other than system, user or proc_agent that does not start with \"host\"");
+    }
+    if (!shape.isKnown() || shape.size() > MAX_RANKS) {
+      throw new IllegalArgumentException(
+          "service %s: its shape must have 1 to %s ranks, was %s".formatted(id, MAX_RANKS, shape));
+    }
+    this.id = id;
+    this.shape = shape;
+    this.messages = requireNonNull(messages, "messages");
+    this.behavior = requireNonNull(behavior, "behavior");
+    this.stopMessage = stopMessage;
+  }
+
+  /**
+   * Describes a service without further options.
+   *
+   * @param name the name of the world and of its members, {@code [A-Za-z_][A-Za-z0-9_-]*}
+   * @param shape such as {@code part=6} or {@code host=3,slot=2}. The ranks spread over as many
+   *     nodes as the first dimension has indices, and share the nodes if there are fewer.
+   * @param behavior creates the behaviour for each start of a member on this node, on the member's
+   *     thread. It may block or throw.
+   * @throws IllegalArgumentException if the name or shape is invalid
+   */
+  public static <M> ServiceSpec<M> of(
+      String name, String shape, Class<M> messages, Function<SpawnContext, Behavior<M>> behavior) {
+    return new ServiceSpec<>(
+        new WorldId(name), Shape.parse(shape), messages, behavior, Optional.empty());
+  }
+
+  /**
+   * Returns a copy whose members stop themselves. When its rank moves or stops, a member receives
+   * this message once, after its last cast or ask. It should finish its work, and then return
+   * {@code Behaviors.stopped()}. A member that takes too long is stopped by force, with a warning.
+   *
+   * <p>Use it for work that the mesh can't see: in a stash, a buffer, a future or a child. An
+   * {@code EventSourcedBehavior} or {@code DurableStateBehavior} finishes its writes without one.
+   *
+   * @param message shared by the members on this node, and never serialized
+   */
+  public ServiceSpec<M> withStopMessage(M message) {
+    return new ServiceSpec<>(
+        id, shape, messages, behavior, Optional.of(requireNonNull(message, "message")));
+  }
+
+  /** Returns the name of the service's world, which is also the name of each member. */
+  public WorldId id() {
+    return id;
+  }
+
+  public Shape shape() {
+    return shape;
+  }
+
+  public Class<M> messages() {
+    return messages;
+  }
+
+  public Optional<M> stopMessage() {
+    return stopMessage;
+  }
+
+  /** Returns the behaviour for one start of a member. */
+  public Behavior<M> create(SpawnContext context) {
+    return Behaviors.setup(actor -> behavior.apply(context));
+  }
+
+  @Override
+  public String toString() {
+    return "service " + id + " of " + messages.getName();
+  }
+}
