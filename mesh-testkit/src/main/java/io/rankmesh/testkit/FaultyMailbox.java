@@ -10,7 +10,7 @@ import akka.dispatch.SingleConsumerOnlyUnboundedMailbox;
 import akka.dispatch.UnboundedMailbox;
 import com.typesafe.config.Config;
 import io.rankmesh.internal.link.Delivery;
-import io.rankmesh.internal.proc.lifecycle.MailboxMarker;
+import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.testkit.TestMesh.InjectedFailure;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,7 @@ final class FaultyMailbox implements MailboxType, ProducesMessageQueue<MessageQu
       }
       faults.awaitResumed();
       Envelope next = super.dequeue();
-      return !(next.message() instanceof MailboxMarker) && faults.takeFailure()
+      return !(next.message() instanceof ActorGuard.Instruction) && faults.takeFailure()
           ? new Envelope(new Failure(next.message(), faults), next.sender())
           : next;
     }

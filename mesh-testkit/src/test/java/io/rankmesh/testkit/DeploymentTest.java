@@ -31,7 +31,9 @@ class DeploymentTest {
   @Test
   void theGuideShowsTheTestedService() {
     Documentation.assertJavaIsPartOf(
-        "docs/how-to/run-a-service.md", Path.of("src/test/java/io/rankmesh/testkit/Index.java"));
+        "docs/how-to/run-a-service.md",
+        Path.of("src/test/java/io/rankmesh/testkit/Index.java"),
+        Path.of("src/test/java/io/rankmesh/testkit/Batcher.java"));
   }
 
   @Test

@@ -4,6 +4,7 @@ import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -18,6 +19,7 @@ import io.rankmesh.Mesh;
 import io.rankmesh.Reply;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.ServiceUnavailable;
 import io.rankmesh.actor.MeshSerializable;
@@ -228,6 +230,68 @@ class ServiceTest {
     assertThat(get(fed)).isEqualTo(keys);
     assertThat(handled)
         .isEqualTo(keys.stream().collect(Collectors.groupingBy(service.shape()::rankOfKey)));
+  }
+
+  @Test
+  void aKeyedStreamFailsIfAnElementIsNotAnswered(TestMesh mesh) {
+    ActorMesh<Command> service = declareEverywhere(mesh, "failing");
+
+    var fed =
+        Source.single("a")
+            .via(
+                service.flowByKey(
+                    1, key -> key, (member, key) -> member.ask(String.class, Crash::new)))
+            .run(mesh.system());
+
+    assertThatThrownBy(() -> get(fed)).hasMessageContaining("out of order");
+  }
+
+  @Test
+  void badMessagesFromAnotherNodeCostNoGoodOne(TestMesh mesh) {
+    ActorMesh<Command> first = declareEverywhere(mesh, "flooded").at(0);
+
+    for (String text : numbers(300)) {
+      first.cast(new Crash(mesh.system().ignoreRef()));
+      first.cast(new Note(text));
+    }
+
+    versions(first);
+    assertThat(handled.get(0)).isEqualTo(numbers(300));
+  }
+
+  /** An actor type that reports the text of its stop message. */
+  static final ActorType<Command, Where> BUFFERING =
+      ActorType.of(
+              "buffering",
+              Command.class,
+              Where.class,
+              (spawn, report) ->
+                  Behaviors.<Command>receiveMessage(
+                      stop -> {
+                        report.replyTo().tell(((Note) stop).text());
+                        return Behaviors.stopped();
+                      }))
+          .withStopMessage(new Note("flushed"));
+
+  @Test
+  void anOwnedMemberGetsItsStopMessageToo(TestMesh mesh) {
+    TestProbe<String> reports = TestProbe.create(mesh.system());
+    var owned = get(mesh.world("slot=1").spawn("buffer", BUFFERING, new Where(reports.ref())));
+
+    get(owned.stop());
+
+    reports.expectMessage(Waiting.LIMIT, "flushed");
+  }
+
+  @Test
+  void aMemberWritesItsLastBatchBeforeARestart(TestMesh mesh) {
+    List<String> database = new CopyOnWriteArrayList<>();
+    mesh.nodes().forEach(node -> Batcher.init(node, database));
+    get(Batcher.init(mesh.system(), database).deliver(new Batcher.Add("a")));
+
+    get(get(mesh.mesh().world(new WorldId("batcher"))).restart());
+
+    assertThat(database).containsExactly("a", "a");
   }
 
   @Test

@@ -258,10 +258,10 @@ class LinkSerializerTest {
         Stream.of(new FrameMessage(new Frame(1, 2, 3, 4, -9, 5, 6, 7, true, List.of()), ACK_TO));
     Stream.concat(distinctFields, messages()).map(serializer::toBinary).forEach(checksum::update);
 
-    assertThat(messages().map(serializer::manifest).distinct()).containsExactly("F3", "A3");
+    assertThat(messages().map(serializer::manifest).distinct()).containsExactly("F4", "A3");
     assertThat(Long.toHexString(checksum.getValue()))
         .as("the checksum of the samples; a new format needs new manifests and a new mesh.protocol")
-        .isEqualTo("be06824c");
+        .isEqualTo("683ada5f");
   }
 
   @Test
@@ -336,8 +336,8 @@ class LinkSerializerTest {
     byte[] bytes = serializer.toBinary(frames().findFirst().orElseThrow());
 
     assertThatExceptionOfType(NotSerializableException.class)
-        .isThrownBy(() -> serializer.fromBinary(bytes, "F4"))
-        .withMessage("unsupported link message version: manifest F4");
+        .isThrownBy(() -> serializer.fromBinary(bytes, "F5"))
+        .withMessage("unsupported link message version: manifest F5");
   }
 
   @Test

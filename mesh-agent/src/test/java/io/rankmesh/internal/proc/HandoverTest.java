@@ -228,6 +228,21 @@ class HandoverTest {
   }
 
   @Test
+  @DisplayName("AM-9: an actor on another node skips an ask that has expired at its sender")
+  void anExpiredAskIsNotOwedAReply() {
+    startBusyActor(shared.proc(world.proc(0).toString()));
+    released.countDown();
+    caster.waited = TestCaster.TIMEOUT;
+    ask();
+
+    handOver(LONG);
+
+    awaitExit();
+    assertThat(heard.receiveSeveralMessages(2)).containsExactly(1, 2);
+    heard.expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
   @DisplayName("the next incarnation names the planned restart until it has spawned the actor")
   void returnsMessagesBeforeTheSpawn() {
     proc = new NodeProc(shared, world.proc(0).toString(), ProcMode.JOINING, 1, false, true);

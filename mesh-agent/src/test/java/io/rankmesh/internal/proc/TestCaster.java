@@ -38,6 +38,11 @@ import java.util.stream.IntStream;
 
 /** Casts and asks from a {@link TestNode}, as the client of a world does. */
 final class TestCaster {
+  static final Duration TIMEOUT = Duration.ofHours(1);
+
+  /** How much of its timeout each further ask has used up before it is sent. */
+  Duration waited = Duration.ZERO;
+
   private final TestNode node;
   private final Router router;
   private final Consumer<Undeliverable> onReturned;
@@ -111,7 +116,13 @@ final class TestCaster {
           Router.CLIENT,
           Optional.of(
               new ReplyAddress(
-                  node.address(), id, slot, false, AwakeClock.nanos(), Duration.ofHours(1), false)),
+                  node.address(),
+                  id,
+                  slot,
+                  false,
+                  AwakeClock.nanos() - waited.toNanos(),
+                  TIMEOUT,
+                  false)),
           back ->
               arrived
                   .getRef()

@@ -57,15 +57,19 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   private boolean isStopping;
   private Duration idle = Duration.ZERO; // counted only while the actor is stopping
 
+  /** A message in an actor's mailbox that is meant for its guard. */
+  public sealed interface Instruction extends DeadLetterSuppression
+      permits MailboxMarker, Stop, RepeatStop {}
+
   /**
    * Asks an actor to stop.
    *
    * @param idleTimeout how long the actor may then go without a message before it is stopped by
    *     force
    */
-  record Stop(Optional<Duration> idleTimeout) implements DeadLetterSuppression {}
+  record Stop(Optional<Duration> idleTimeout) implements Instruction {}
 
-  private record RepeatStop(Stop request) implements DeadLetterSuppression {}
+  private record RepeatStop(Stop request) implements Instruction {}
 
   /** Where the member of a service has thrown an exception after its start. */
   public enum Failure {
@@ -166,6 +170,11 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     handed = delivery;
     try {
       return receive(context, delivery.message(), target);
+    } catch (RuntimeException e) { // also from the constructor that puts replyTo into a request
+      if (isOfService) {
+        return failWithoutLogging(e);
+      }
+      throw e;
     } finally {
       handed = null;
     }
@@ -259,9 +268,7 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     } catch (Throwable e) {
       Optional<RuntimeException> substitute = ActorErrors.substitute(e);
       if (isOfService && what != null && !PostStop.class.isAssignableFrom(what)) {
-        boolean isInMessage = handed != null || BehaviorInternals.isFromStash(e);
-        failure = Optional.of(isInMessage ? Failure.IN_MESSAGE : Failure.BY_ITSELF);
-        return BehaviorInternals.failWithoutLogging(substitute.isPresent() ? substitute.get() : e);
+        return failWithoutLogging(substitute.isPresent() ? substitute.get() : e);
       }
       if (substitute.isPresent()) {
         throw substitute.get();
@@ -271,6 +278,12 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
       isRunning = false;
       thread.leave();
     }
+  }
+
+  private Behavior<M> failWithoutLogging(Throwable thrown) {
+    boolean isInMessage = handed != null || BehaviorInternals.isFromStash(thrown);
+    failure = Optional.of(isInMessage ? Failure.IN_MESSAGE : Failure.BY_ITSELF);
+    return BehaviorInternals.failWithoutLogging(thrown);
   }
 
   /**

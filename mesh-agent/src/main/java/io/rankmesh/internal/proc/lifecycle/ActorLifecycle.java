@@ -363,7 +363,6 @@ public final class ActorLifecycle {
   public void onStopTimeout(ProcAgentCommand.StopTimeout timeout) {
     StopRequest request = timeout.request();
     StopActor stop = request.stop();
-    Child child = requireNonNull(children.get(stop.actor()));
     ledger.interrupted(stop.actor(), stop.timeout(), setup.now());
     stopByForce(stop.actor(), "raise mesh.client.stop-timeout");
     timers.startSingleTimer(

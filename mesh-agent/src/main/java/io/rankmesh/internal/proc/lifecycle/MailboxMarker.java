@@ -1,6 +1,5 @@
 package io.rankmesh.internal.proc.lifecycle;
 
-import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.internal.proc.ProcAgentCommand;
 import java.util.OptionalLong;
@@ -15,4 +14,4 @@ import java.util.OptionalLong;
  */
 public record MailboxMarker(
     ActorRef<ProcAgentCommand> agent, ProcAgentCommand reached, OptionalLong unlessSkippedSince)
-    implements DeadLetterSuppression {}
+    implements ActorGuard.Instruction {}

@@ -41,7 +41,7 @@ class FrameSizeTest {
   private static Headers headers(int bytes) {
     Slice cast = Slice.parse("slot=2");
     int label = OVERHEAD + 3 * "keyvalue".length();
-    int replyTo = 2 * OVERHEAD + "nodeask".length() + 3 * "to".length();
+    int replyTo = 3 * OVERHEAD + "nodeask".length() + 3 * "to".length();
     return new Headers(
         Labels.of("key", "value"),
         Optional.of(cast),

@@ -63,4 +63,42 @@ class SentEchoTest {
     assertThat(echo.onAck(ack(1, -7), 1001)).isTrue();
     assertThat(echo.next()).isEqualTo(-7);
   }
+
+  @Test
+  void theFastestAckGivesTheOffsetOfTheClocks() {
+    echo.onAck(ack(1, -5000), 40);
+    assertThat(echo.clockOffset()).isEqualTo(-5040);
+
+    echo.onAck(ack(2, -4900), 101);
+    echo.onAck(ack(3, -4800), 700);
+
+    assertThat(echo.clockOffset()).isEqualTo(-5001);
+  }
+
+  @Test
+  void theOffsetFollowsAClockThatDrifts() {
+    echo.onAck(ack(1, 0), 0);
+
+    echo.onAck(ack(2, 999_500), 1_000_000);
+
+    assertThat(echo.clockOffset()).isEqualTo(-500);
+  }
+
+  @Test
+  @DisplayName(
+      "AM-9: a receiver knows the sender's time, although the clocks differ and a frame is late")
+  void theReceiverKnowsTheTimeOfTheSender() {
+    TestLink link = new TestLink();
+    TestLink.Box box = link.box(1);
+    long skew = 86_400_000 * TestLink.MILLI;
+    long late = link.now + 700 * TestLink.MILLI;
+    link.sender.post(TestLink.outgoing(TestLink.payload(1, 1)), link.now);
+    link.receiver.onFrame(link.sender.frame(link.now), link.now + skew);
+    link.sender.onAck(link.receiver.poll(link.now + skew), link.now);
+
+    link.receiver.onFrame(link.sender.frame(link.now), late + skew);
+    link.receiver.poll(late + skew);
+
+    assertThat(box.inboxes.get(0).senderTime(late + skew)).isEqualTo(late);
+  }
 }

@@ -1,0 +1,366 @@
+package io.rankmesh.internal.proc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ManualTime;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.Behaviors;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.ServiceSpec;
+import io.rankmesh.actor.Status;
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.messaging.Receivers;
+import io.rankmesh.internal.proc.TestCaster.Answers;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.proc.ProcMessage.HandOver;
+import io.rankmesh.protocol.proc.ResourceMessage.StopAll;
+import io.rankmesh.protocol.routing.AskFailure;
+import io.rankmesh.testing.ManualScheduler;
+import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How the member of a service fails, falls behind and stops. Time passes only when a test says so.
+ */
+class ServiceMemberTest {
+  private static final WorldId SERVICE = new WorldId(CastWorld.ACTOR);
+  private static final Duration GRACE_PERIOD = Duration.ofDays(1);
+  private static final Duration LEAVE = Duration.ofSeconds(12);
+  private static final Duration STEP = Duration.ofSeconds(1);
+  private static final HandOver MOVE = new HandOver("a move", GRACE_PERIOD, LEAVE);
+
+  private final TestNode node =
+      new TestNode(
+          TestNode.CRASHES, "akka.scheduler.implementation = " + ManualScheduler.class.getName());
+  private final TestProbe<Object> handled = node.probe(Object.class);
+  private final List<Undeliverable> returned = new CopyOnWriteArrayList<>();
+  private final TestCaster caster = new TestCaster(node, returned::add);
+  private final Receivers member =
+      TestCaster.workers(SERVICE, Optional.empty(), Map.of(0, 1L), rank -> node);
+  private final CountDownLatch released = new CountDownLatch(1);
+  private final AtomicInteger starts = new AtomicInteger();
+  private final Logger log = (Logger) LoggerFactory.getLogger("io.rankmesh");
+  private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+  private volatile Instant now = Instant.now();
+  private volatile ActorRef<Object> self;
+  private NodeProc proc;
+
+  record Question(String text, ActorRef<String> replyTo) implements MeshSerializable {}
+
+  @BeforeEach
+  void recordTheLog() {
+    logged.list = new CopyOnWriteArrayList<>();
+    logged.start();
+    log.addAppender(logged);
+  }
+
+  @AfterEach
+  void stop() {
+    log.detachAppender(logged);
+    node.close();
+  }
+
+  @Test
+  @DisplayName(
+      "PA-29: the successor of a member that throws gets its mailbox at once, and in order")
+  void restartsAtOnceAfterABadMessage() {
+    start(declare(worker()));
+    cast("block", 1);
+    Answers bad = ask("bad");
+    cast(2, "bad", 3);
+    Answers good = ask("good");
+
+    released.countDown();
+
+    assertThat(handled.receiveSeveralMessages(4)).containsExactly(1, 2, 3, "good");
+    assertThat(good.next(1)).containsValue("good");
+    assertThat(((AskFailure) bad.next(1).get(0)).message()).contains("malformed");
+    assertThat(returned).isEmpty();
+    assertThat(starts).hasValue(3);
+    node.awaitRest();
+  }
+
+  @Test
+  void aBadMessageFromAStashAlsoRestartsItAtOnce() {
+    start(declare(stashingUntilWritten()));
+    cast("bad");
+
+    self.tell("written");
+    cast(1, "written");
+
+    handled.expectMessage(1);
+  }
+
+  @Test
+  void aFloodOfBadMessagesIsSummarizedInTheLog() {
+    start(declare(worker()));
+    IntStream.range(0, 103).forEach(i -> cast("bad"));
+    cast(1);
+    handled.expectMessage(1);
+    assertThat(warnings()).hasSizeBetween(1, 6);
+
+    pass(Duration.ofMinutes(1));
+    proc.settle();
+    assertThat(warnings()).last().asString().contains("100 more");
+
+    logged.list.clear();
+    cast("bad", 2);
+    handled.expectMessage(2);
+    assertThat(warnings()).isNotEmpty();
+  }
+
+  @Test
+  @DisplayName("PA-29: a member that fails by itself restarts after a backoff, which has a limit")
+  void backsOffAfterAnyOtherFailure() {
+    start(declare(worker()));
+
+    IntStream.of(200, 400, 800, 1600, 3000, 3000).forEach(this::failAndExpectBackoff);
+    ask("good").next(1);
+    failAndExpectBackoff(200);
+  }
+
+  private void failAndExpectBackoff(int millis) {
+    int before = starts.get();
+    self.tell("bad");
+    Waiting.until("the failure", () -> !isMemberRunning());
+    pass(Duration.ofMillis(millis - 1));
+    assertThat(isMemberRunning()).isFalse();
+    pass(Duration.ofMillis(1));
+    Waiting.until("the restart", () -> starts.get() == before + 1);
+  }
+
+  @Test
+  void aMemberMayUnstashIntoTheSameBehavior() {
+    start(
+        declare(
+            Behaviors.withStash(
+                10,
+                stash ->
+                    Behaviors.receiveMessage(
+                        message -> {
+                          if (message.equals("unstash")) {
+                            stash.stash(1);
+                            return stash.unstashAll(Behaviors.same());
+                          }
+                          handled.ref().tell(message);
+                          return Behaviors.same();
+                        }))));
+
+    cast("unstash", 2);
+
+    assertThat(handled.receiveSeveralMessages(2)).containsExactly(1, 2);
+  }
+
+  @Test
+  @DisplayName("AM-9: an ask whose timeout has passed at its sender is not begun")
+  void skipsAnExpiredAsk() {
+    start(declare(worker()));
+
+    caster.waited = TestCaster.TIMEOUT;
+    ask("late");
+    caster.waited = TestCaster.TIMEOUT.dividedBy(2);
+    ask("in time");
+
+    handled.expectMessage("in time");
+    node.awaitRest();
+  }
+
+  static Stream<ProcMessage> stops() {
+    return Stream.of(MOVE, new StopAll("its world is stopped", Optional.of(GRACE_PERIOD)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("stops")
+  @DisplayName("PA-28: a member with a stop message finishes its stash, and stops itself")
+  void finishesItsStash(ProcMessage stop) {
+    TestProbe<Object> received = node.probe(Object.class);
+    start(
+        declare(Behaviors.monitor(Object.class, received.ref(), stashingUntilWritten()))
+            .withStopMessage("stop"));
+    Answers stashed = ask("good");
+    received.receiveMessage();
+
+    proc.agent.tell(stop);
+    received.expectMessage("stop");
+    self.tell("written");
+
+    assertThat(stashed.next(1)).containsValue("good");
+    Waiting.until("the exit", () -> !proc.exitCodes.isEmpty());
+    assertThat(warnings()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("stops")
+  @DisplayName("PA-28: a member finishes what its supervisor has stashed during a backoff")
+  void finishesTheStashOfItsSupervisor(ProcMessage stop) {
+    var backoff =
+        SupervisorStrategy.restartWithBackoff(STEP.multipliedBy(3), STEP.multipliedBy(3), 0);
+    start(declare(Behaviors.supervise(worker()).onFailure(backoff.withLoggingEnabled(false))));
+    cast("bad");
+    Waiting.get(caster.deliver(member, 1));
+
+    proc.agent.tell(stop);
+    passTimeUntilTheExit();
+
+    handled.expectMessage(1);
+    assertThat(warnings()).isEmpty();
+  }
+
+  @Test
+  void aMemberThatIgnoresSignalsStopsAtOnce() {
+    start(declare(Behaviors.ignore()));
+
+    proc.agent.tell(MOVE);
+
+    Waiting.until("the exit", () -> !proc.exitCodes.isEmpty());
+  }
+
+  @Test
+  @DisplayName("PA-28: a member that does not stop may keep working, but is forced once it is idle")
+  void forcesAnIdleMemberToStop() {
+    start(declare(worker()).withStopMessage("ignored"));
+    proc.agent.tell(MOVE);
+    handled.expectMessage("ignored");
+    for (int i = 0; i < 200; i++) {
+      pass(STEP);
+      self.tell(i);
+      handled.expectMessage(i);
+    }
+
+    passTimeUntilTheExit();
+
+    assertThat(warnings()).singleElement().asString().contains("by force", "stop message");
+  }
+
+  @Test
+  @DisplayName("PA-28: a move waits no longer for a missing reply than a leave does")
+  void givesUpOnAReply() {
+    start(declare(worker()));
+    Answers never = ask("unanswered");
+    handled.expectMessage("unanswered");
+
+    proc.agent.tell(MOVE);
+    passTimeUntilTheExit();
+
+    assertThat(((AskFailure) never.next(1).get(0)).cause().isPlanned()).isTrue();
+    assertThat(warnings()).singleElement().asString().contains("withStopMessage");
+  }
+
+  /** Reports each message and answers questions, except for the texts that it treats specially. */
+  private Behavior<Object> worker() {
+    return Behaviors.receiveMessage(
+        message -> {
+          Object text = message instanceof Question question ? question.text() : message;
+          if (text.equals("bad")) {
+            throw new IllegalArgumentException("malformed");
+          } else if (text.equals("stop")) {
+            return Behaviors.stopped();
+          } else if (text.equals("block")) {
+            Waiting.await(released);
+          } else {
+            handled.ref().tell(text);
+          }
+          if (message instanceof Question question && !text.equals("unanswered")) {
+            question.replyTo().tell(question.text());
+          }
+          return Behaviors.same();
+        });
+  }
+
+  private Behavior<Object> stashingUntilWritten() {
+    return Behaviors.withStash(
+        10,
+        stash ->
+            Behaviors.receiveMessage(
+                message -> {
+                  if (message.equals("written")) {
+                    return stash.unstashAll(worker());
+                  }
+                  stash.stash(message);
+                  return Behaviors.same();
+                }));
+  }
+
+  private ServiceSpec<Object> declare(Behavior<Object> behavior) {
+    return ServiceSpec.of(
+        SERVICE.name(),
+        "part=1",
+        Object.class,
+        spawn ->
+            Behaviors.setup(
+                context -> {
+                  self = context.getSelf();
+                  starts.incrementAndGet();
+                  return behavior;
+                }));
+  }
+
+  private void start(ServiceSpec<Object> service) {
+    proc = new NodeProc(node, service);
+    proc.clock = () -> now;
+    proc.join();
+    Waiting.until("the start", () -> starts.get() == 1);
+  }
+
+  private void cast(Object... messages) {
+    Stream.of(messages).forEach(message -> caster.cast(member, message));
+  }
+
+  private Answers ask(String text) {
+    return caster.<String>ask(member, replyTo -> new Question(text, replyTo));
+  }
+
+  private boolean isMemberRunning() {
+    return proc.settle().actors().stream()
+        .anyMatch(
+            it ->
+                it.actor().name().equals(SERVICE.name()) && it.status() instanceof Status.Running);
+  }
+
+  private void pass(Duration time) {
+    now = now.plus(time);
+    ManualTime.get(node.kit.system()).timePasses(time);
+  }
+
+  /** Lets time pass in steps that are too few to reach any deadline of the grace period. */
+  private void passTimeUntilTheExit() {
+    Waiting.until(
+        "the exit",
+        () -> {
+          pass(STEP);
+          return !proc.exitCodes.isEmpty();
+        });
+  }
+
+  private List<String> warnings() {
+    return logged.list.stream()
+        .filter(event -> event.getLevel().isGreaterOrEqual(Level.WARN))
+        .map(ILoggingEvent::getFormattedMessage)
+        .filter(text -> text.contains(SERVICE.name()) || text.contains("malformed"))
+        .toList();
+  }
+}

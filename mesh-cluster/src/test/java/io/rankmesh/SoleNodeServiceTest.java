@@ -1,0 +1,191 @@
+package io.rankmesh;
+
+import static io.rankmesh.testing.Waiting.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.AskPattern;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Join;
+import akka.serialization.JSerializer;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.ServiceSpec;
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.testing.Waiting;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A service in an application with a single node, which is both the sender and the host. */
+class SoleNodeServiceTest {
+  private static final String SETTINGS =
+      """
+      akka.actor.provider = cluster
+      akka.actor.serializers.broken = "%s"
+      akka.actor.serialization-bindings { "%s" = broken }
+      akka.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+      akka.cluster { roles = [mesh-system, mesh-host], jmx.enabled = off }
+      akka.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout = 1h
+      akka.coordinated-shutdown.run-by-actor-system-terminate = on
+      mesh.link.delivery-timeout = 1h
+      """
+          .formatted(BrokenSerializer.class.getName(), Unreadable.class.getName());
+
+  private ActorSystem<Void> node;
+
+  record Ping(ActorRef<String> replyTo) implements MeshSerializable {}
+
+  record Unreadable() {}
+
+  /** Blocks each read until the test permits it, and then throws an Error. */
+  public static final class BrokenSerializer extends JSerializer {
+    static final Semaphore READS = new Semaphore(0);
+
+    @Override
+    public int identifier() {
+      return 77123;
+    }
+
+    @Override
+    public boolean includeManifest() {
+      return false;
+    }
+
+    @Override
+    public byte[] toBinary(Object message) {
+      return new byte[1];
+    }
+
+    @Override
+    public Object fromBinaryJava(byte[] bytes, Class<?> type) {
+      READS.acquireUninterruptibly();
+      throw new AssertionError("corrupt");
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    node.terminate();
+    get(node.getWhenTerminated());
+  }
+
+  @Test
+  void aSerializerThatBlocksOrThrowsHangsNoAsk() {
+    ActorMesh<Object> service = declare("");
+    formCluster(service);
+    CompletableFuture<Done> bad = service.deliver(new Unreadable());
+    Waiting.until("the read", BrokenSerializer.READS::hasQueuedThreads);
+
+    Ask<String> ping = service.ask(String.class, Ping::new);
+    assertThat(get(ping.withTimeout(Duration.ofMillis(1)).gather()).failures()).hasSize(1);
+    BrokenSerializer.READS.release();
+
+    assertThatThrownBy(() -> get(bad)).hasMessageContaining("corrupt");
+    assertThat(get(ping.one())).isEqualTo("pong");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void itsShutdownWaitsForNoSuccessor(boolean hasStarted) {
+    ActorMesh<Object> service =
+        declare("akka.coordinated-shutdown.phases.service-stop.timeout = 1h");
+    if (hasStarted) {
+      formCluster(service);
+    }
+    CompletableFuture<Undeliverable> returned = new CompletableFuture<>();
+    in(
+        CoordinatedShutdown.PhaseBeforeClusterShutdown(),
+        () -> service.withReturnHandler(returned::complete).cast("late"));
+
+    node.terminate();
+
+    assertThat(get(returned).cause()).isInstanceOf(FailureCause.SenderTerminated.class);
+  }
+
+  @Test
+  @Tag("slow")
+  void aMemberMayFinishAsLateAsAnEntityOfSharding() {
+    ActorMesh<Object> service =
+        declare("akka.coordinated-shutdown.phases.before-cluster-shutdown.timeout = 1s");
+    formCluster(service);
+    var slow =
+        Mesh.get(node)
+            .service(
+                ServiceSpec.of(
+                        "slow",
+                        "part=1",
+                        Object.class,
+                        spawn ->
+                            Behaviors.receive(Object.class)
+                                .onMessage(
+                                    Ping.class,
+                                    ping -> {
+                                      ping.replyTo().tell("finished");
+                                      return Behaviors.stopped();
+                                    })
+                                .build())
+                    .withStopMessage("finish"));
+    get(slow.deliver("work"));
+    ActorRef<Object> member = get(slow.member(0));
+    CompletableFuture<String> finished = new CompletableFuture<>();
+    in(
+        CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
+        () ->
+            AskPattern.<Object, String>ask(member, Ping::new, Waiting.LIMIT, node.scheduler())
+                .thenAccept(finished::complete));
+
+    node.terminate();
+
+    assertThat(get(finished)).isEqualTo("finished");
+  }
+
+  private ActorMesh<Object> declare(String settings) {
+    node =
+        ActorSystem.create(
+            Behaviors.empty(),
+            "app",
+            ConfigFactory.parseString(SETTINGS + settings).withFallback(ConfigFactory.load()));
+    return Mesh.get(node)
+        .service(
+            "echo",
+            "part=1",
+            Object.class,
+            spawn ->
+                Behaviors.receive(Object.class)
+                    .onMessage(
+                        Ping.class,
+                        ping -> {
+                          ping.replyTo().tell("pong");
+                          return Behaviors.same();
+                        })
+                    .build());
+  }
+
+  private void formCluster(ActorMesh<Object> service) {
+    Cluster.get(node).manager().tell(Join.create(node.address()));
+    get(service.ask(String.class, Ping::new).one());
+  }
+
+  private void in(String phase, Runnable task) {
+    CoordinatedShutdown.get(node)
+        .addTask(
+            phase,
+            "test",
+            () -> {
+              task.run();
+              return CompletableFuture.completedFuture(Done.getInstance());
+            });
+  }
+}
