@@ -193,7 +193,7 @@ public final class HostAgent {
     self.tell(new ShutDown(isHandled));
     // Stop waiting if the agent does not handle ShutDown in time. An agent that is already
     // stopping handles no messages, and never terminates if an actor is blocked.
-    AwakeClock.after(actorStopTimeout).thenRun(() -> isHandled.complete(false));
+    AwakeClock.completeOnTimeout(isHandled, false, actorStopTimeout);
     stops.whenShutDown().thenRun(() -> isHandled.complete(true));
     return isHandled.thenCompose(
         handled ->

@@ -25,6 +25,7 @@ import io.rankmesh.actor.FailureCause.StaleIncarnation;
 import io.rankmesh.admin.MeshLinks.LinkStats;
 import io.rankmesh.admin.MeshLinks.NodeLinks;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.internal.concurrent.SharedPool;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.Outgoing;
@@ -126,6 +127,7 @@ public final class Links implements Extension {
     this.outcomes = new PendingOutcomes();
     system.systemActorOf(untilTermination(), "mesh-outcomes", PROPS);
     Adapter.toClassic(system).registerOnTermination(undelivered::endInterval);
+    Adapter.toClassic(system).registerOnTermination(SharedPool::onSystemTerminated);
   }
 
   /**
@@ -290,10 +292,8 @@ public final class Links implements Extension {
    * and at the latest after the delivery timeout.
    */
   public CompletableFuture<Done> drain() {
-    CompletableFuture<Done> drained = drain(settings.echoTtl());
-    AwakeClock.after(Duration.ofNanos(settings.delivery()))
-        .thenRun(() -> drained.complete(Done.getInstance()));
-    return drained;
+    return AwakeClock.completeOnTimeout(
+        drain(settings.echoTtl()), Done.getInstance(), Duration.ofNanos(settings.delivery()));
   }
 
   /** Completes when all messages have an outcome, or have made no progress for this long. */
@@ -324,8 +324,8 @@ public final class Links implements Extension {
           .thenCompose(done -> beforeClose.get())
           .thenCompose(done -> drain(settings.patience()))
           .thenRun(() -> sendFin(why));
-      AwakeClock.after(Duration.ofNanos(settings.delivery()))
-          .thenRun(() -> closed.complete(Done.getInstance()));
+      AwakeClock.completeOnTimeout(
+          closed, Done.getInstance(), Duration.ofNanos(settings.delivery()));
     }
     return closed;
   }

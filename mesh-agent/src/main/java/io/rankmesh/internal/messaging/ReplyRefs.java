@@ -1,13 +1,13 @@
 package io.rankmesh.internal.messaging;
 
 import akka.actor.ActorPath;
+import akka.actor.ActorPaths;
 import akka.actor.ActorRefProvider;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.FunctionRef;
 import akka.actor.InternalActorRef;
 import akka.actor.VirtualPathContainer;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -37,7 +37,6 @@ public final class ReplyRefs implements Extension {
 
   private final ExtendedActorSystem system;
   private final ActorRefProvider provider;
-  private final ActorRefResolver resolver;
   private final ActorPath directory;
   private final String namePrefix;
   private final AtomicLong names = new AtomicLong();
@@ -46,7 +45,6 @@ public final class ReplyRefs implements Extension {
   private ReplyRefs(ActorSystem<?> typed) {
     this.system = (ExtendedActorSystem) Adapter.toClassic(typed);
     this.provider = system.provider();
-    this.resolver = ActorRefResolver.get(typed);
     this.directory = provider.tempContainer().path().child(NAME);
     this.namePrefix = Long.toHexString(system.uid()) + "-";
     provider.registerTempActor(new Directory(), directory);
@@ -77,7 +75,10 @@ public final class ReplyRefs implements Extension {
    * @param node {@code akka://mesh@host:port}
    */
   public <T> ActorRef<T> refOn(String node, String name) {
-    return resolver.resolveActorRef(node + directory.child(name).toStringWithoutAddress());
+    // Akka caches a string that it resolves in the calling thread, which then keeps the
+    // ActorSystem.
+    ActorPath path = ActorPaths.fromString(node + directory.child(name).toStringWithoutAddress());
+    return Adapter.toTyped(provider.resolveActorRef(path));
   }
 
   /**

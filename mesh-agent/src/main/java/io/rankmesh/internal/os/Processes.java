@@ -20,10 +20,15 @@ public final class Processes {
    * @throws IOException also if the JDK gets no thread to wait for it. The process then runs.
    */
   public static Process start(ProcessBuilder builder) throws IOException {
+    // The JDK's pooled thread that waits for the process may inherit the context class loader.
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    Thread.currentThread().setContextClassLoader(ClassLoader.getSystemClassLoader());
     try {
       return builder.start();
     } catch (OutOfMemoryError noThread) {
       throw new IOException(noThread.getMessage(), noThread);
+    } finally {
+      Thread.currentThread().setContextClassLoader(loader);
     }
   }
 

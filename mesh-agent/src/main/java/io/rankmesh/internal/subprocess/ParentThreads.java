@@ -61,6 +61,7 @@ final class ParentThreads implements AutoCloseable {
   <T> T run(Launch<T> launch, Consumer<T> kill) throws IOException {
     CompletableFuture<T> result = new CompletableFuture<>();
     permits.acquireUninterruptibly();
+    CompletableFuture<Void> deadline = AwakeClock.after(timeout);
     try {
       threads.execute(
           () -> {
@@ -73,14 +74,13 @@ final class ParentThreads implements AutoCloseable {
               result.completeExceptionally(e);
             }
           });
-      AwakeClock.after(timeout)
-          .thenRun(
-              () ->
-                  result.completeExceptionally(
-                      new IOException(
-                          "the system has not started the process within "
-                              + timeout.toSeconds()
-                              + " s; check the file systems of the program and its directory")));
+      deadline.thenRun(
+          () ->
+              result.completeExceptionally(
+                  new IOException(
+                      "the system has not started the process within "
+                          + timeout.toSeconds()
+                          + " s; check the file systems of the program and its directory")));
       return result.join();
     } catch (RejectedExecutionException e) {
       throw new IOException("its host is shutting down", e);
@@ -89,6 +89,7 @@ final class ParentThreads implements AutoCloseable {
           ? command
           : new IOException(Throwables.message(e).replace('\n', ' '), e);
     } finally {
+      deadline.cancel(false);
       permits.release();
     }
   }

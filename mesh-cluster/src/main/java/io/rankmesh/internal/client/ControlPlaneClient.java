@@ -477,15 +477,13 @@ public final class ControlPlaneClient {
    */
   private <T> CompletableFuture<T> announced(Request<T> request) {
     CompletableFuture<T> result = request(request);
-    AwakeClock.after(outage.warnAfter())
-        .thenRun(
-            () -> {
-              if (!result.isDone()) {
-                outage.warn();
-                result.thenRun(outage::onContact);
-              }
-            });
-    return result;
+    return AwakeClock.onTimeout(
+        result,
+        outage.warnAfter(),
+        () -> {
+          outage.warn();
+          result.thenRun(outage::onContact);
+        });
   }
 
   <T> CompletableFuture<T> request(Request<T> request) {

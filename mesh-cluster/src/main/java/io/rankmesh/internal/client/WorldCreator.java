@@ -118,7 +118,8 @@ public record WorldCreator(ControlPlaneClient client) {
             + ": "
             + ControlPlaneClient.silence(
                 "reply to the request to create it", WallClock.now(), limit);
-    AwakeClock.after(limit).thenRun(() -> inTime.completeExceptionally(new MeshException(late)));
+    AwakeClock.onTimeout(
+        inTime, limit, () -> inTime.completeExceptionally(new MeshException(late)));
     client
         .upsert(spec, ref.uid(), owner.map(WorldWatch::subscriber))
         .whenComplete(

@@ -6,6 +6,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.cluster.Cluster;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
 import io.rankmesh.internal.host.HostLease;
 import io.rankmesh.internal.settings.MeshProps;
@@ -170,9 +171,12 @@ public final class Leases implements Extension, HostLease {
   /** Completes when the split brain resolver must have stopped each downed control plane node. */
   public CompletableFuture<?> whenPredecessorsStopped() {
     Duration left = margin.untilTakeover(AwakeClock.nanos());
-    return left.isZero()
-        ? CompletableFuture.completedFuture(Done.getInstance())
-        : AwakeClock.after(left);
+    if (left.isZero()) {
+      return CompletableFuture.completedFuture(Done.getInstance());
+    }
+    CompletableFuture<Void> stopped = AwakeClock.after(left);
+    Background.fromAkka(system.getWhenTerminated()).thenRun(() -> stopped.cancel(false));
+    return stopped;
   }
 
   /**

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Background {
   /** Runs tasks, which may block now and then. */
-  public static final Executor EXECUTOR = ElasticPool.unbounded("mesh-background", 2);
+  public static final Executor EXECUTOR = SharedPool.start("mesh-background", 2);
 
   /** Runs each task on a thread of its own, which it may block for any time. */
   public static final Executor OWN_THREAD = RetryingPool.of("mesh-waiting", Integer.MAX_VALUE);
@@ -60,7 +60,8 @@ public final class Background {
     return copy;
   }
 
-  private static <T> CompletableFuture<T> onTimeout(
+  /** Runs the action unless the future completes in time, and returns the future. */
+  public static <T> CompletableFuture<T> onTimeout(
       CompletableFuture<T> future, Duration timeout, Runnable action) {
     Future<?> timer = schedule(timeout, EXECUTOR, action);
     Futures.always(future, () -> timer.cancel(false));

@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 /** Runs the application's callbacks on threads that they may block. Thread-safe. */
 public final class Callbacks {
   private static final Executor POOL =
-      ElasticPool.unbounded(
+      SharedPool.start(
           "mesh-callback", Math.min(16, Runtime.getRuntime().availableProcessors() + 1));
 
   /**

@@ -71,12 +71,6 @@ public final class ElasticPool extends RetryingPool {
     this.errorHandler = errorHandler;
   }
 
-  /** Starts a pool of daemon threads that adds any number of them, and lives as long as the JVM. */
-  static ElasticPool unbounded(String name, int width) {
-    Size size = new Size(width, Integer.MAX_VALUE - width, Duration.ofMillis(100));
-    return start(size, task -> Threads.daemon(name, task), (task, error) -> false);
-  }
-
   /**
    * Starts a pool.
    *

@@ -2,6 +2,8 @@ package io.rankmesh.internal.concurrent;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import java.security.AccessController;
+import java.security.PrivilegedAction;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -26,12 +28,27 @@ public final class Threads {
 
   private Threads() {}
 
-  /** Creates a daemon thread that keeps no class loader or thread-local value of its creator. */
+  /**
+   * Creates a daemon thread that keeps no class loader, thread group or thread-local value of its
+   * creator, so that it may outlive the application.
+   */
+  @SuppressWarnings("removal")
   public static Thread daemon(String name, Runnable task) {
-    Thread thread = new Thread(null, task, name, 0, false);
+    PrivilegedAction<Thread> create = () -> new Thread(rootGroup(), task, name, 0, false);
+    // Before Java 24, a thread keeps the class loaders of all callers up to a privileged one.
+    Thread thread =
+        Runtime.version().feature() < 24 ? AccessController.doPrivileged(create) : create.run();
     thread.setDaemon(true);
     thread.setContextClassLoader(Threads.class.getClassLoader());
     return thread;
+  }
+
+  private static ThreadGroup rootGroup() {
+    ThreadGroup group = Thread.currentThread().getThreadGroup();
+    while (group.getParent() != null) {
+      group = group.getParent();
+    }
+    return group;
   }
 
   /**

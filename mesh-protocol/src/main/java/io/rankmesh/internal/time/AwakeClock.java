@@ -1,12 +1,13 @@
 package io.rankmesh.internal.time;
 
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Threads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A monotonic clock that stands still while this JVM does: when it is suspended by a signal or a
@@ -51,13 +52,38 @@ public final class AwakeClock {
     return Duration.ofNanos(nanos() - nanos);
   }
 
-  /** Completes when this clock has advanced by the delay. */
+  /**
+   * Completes when this clock has advanced by the delay. Its dependent actions stay in memory until
+   * then, unless it is cancelled, so use {@link #onTimeout} to limit a wait.
+   */
   public static CompletableFuture<Void> after(Duration delay) {
+    return completeOnTimeout(new CompletableFuture<>(), null, delay);
+  }
+
+  /** Completes the future with the value unless it completes in time, and returns it. */
+  public static <T> CompletableFuture<T> completeOnTimeout(
+      CompletableFuture<T> future, @Nullable T value, Duration timeout) {
+    return onTimeout(future, timeout, () -> future.complete(value));
+  }
+
+  /**
+   * Runs the action unless the future completes in time, and returns the future. The timer ends
+   * with the future, so that it does not keep a terminated ActorSystem in memory.
+   */
+  public static <T> CompletableFuture<T> onTimeout(
+      CompletableFuture<T> future, Duration timeout, Runnable action) {
     long start = nanos();
-    Executor later = Background.after(delay);
-    return CompletableFuture.supplyAsync(() -> delay.minus(since(start)), later)
-        .thenCompose(
-            rest -> rest.isNegative() ? CompletableFuture.completedFuture(null) : after(rest));
+    return Background.onTimeout(
+        future,
+        timeout,
+        () -> {
+          Duration rest = timeout.minus(since(start));
+          if (!rest.isNegative()) {
+            onTimeout(future, rest, action);
+          } else if (!future.isDone()) {
+            action.run();
+          }
+        });
   }
 
   /** Returns the total length of the pauses that this clock has left out, in nanoseconds. */
@@ -95,10 +121,7 @@ public final class AwakeClock {
 
   private static AwakeClock start() {
     AwakeClock clock = new AwakeClock(System::nanoTime);
-    Thread thread = new Thread(clock::tickForever, "mesh-awake-clock");
-    thread.setDaemon(true);
-    thread.setContextClassLoader(AwakeClock.class.getClassLoader());
-    thread.start();
+    Threads.daemon("mesh-awake-clock", clock::tickForever).start();
     return clock;
   }
 

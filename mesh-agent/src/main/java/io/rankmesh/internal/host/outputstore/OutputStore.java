@@ -112,9 +112,7 @@ public final class OutputStore {
     }
     CompletableFuture<Done> read = new CompletableFuture<>();
     server.tell(new OutputServer.AwaitReaders(read));
-    return read.applyToEither(
-        AwakeClock.after(settings.shutdownTimeout()).thenApply(over -> Done.getInstance()),
-        done -> done);
+    return AwakeClock.completeOnTimeout(read, Done.getInstance(), settings.shutdownTimeout());
   }
 
   /** Called when the host's agent has stopped. */

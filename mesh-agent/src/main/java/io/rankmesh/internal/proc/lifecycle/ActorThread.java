@@ -1,7 +1,9 @@
 package io.rankmesh.internal.proc.lifecycle;
 
 import io.rankmesh.admin.StackTrace;
+import io.rankmesh.internal.concurrent.Threads;
 import io.rankmesh.topology.ActorId;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
@@ -20,19 +22,25 @@ public final class ActorThread {
   /** How long a handler must run before it is reported. */
   private static final long LONG_NANOS = Duration.ofSeconds(1).toNanos();
 
-  private static final Thread INTERRUPTING = new Thread();
-  private static final Thread INTERRUPTED = new Thread();
+  private static final Thread INTERRUPTING = Threads.daemon("interrupting", () -> {});
+  private static final Thread INTERRUPTED = Threads.daemon("interrupted", () -> {});
 
   /**
    * The tracker of the actor code that each thread ran most recently, for {@link #forEachThread}.
+   * Only the thread itself keeps its entry alive, because a tracker refers to a class of the
+   * application.
    */
-  private static final Map<Thread, Entered> THREADS =
+  private static final Map<Thread, WeakReference<Entered>> THREADS =
       Collections.synchronizedMap(new WeakHashMap<>());
 
   /** The calling thread's entry in {@link #THREADS}. */
   private static final ThreadLocal<Entered> ENTERED =
       ThreadLocal.withInitial(
-          () -> THREADS.computeIfAbsent(Thread.currentThread(), thread -> new Entered()));
+          () -> {
+            Entered entered = new Entered();
+            THREADS.put(Thread.currentThread(), new WeakReference<>(entered));
+            return entered;
+          });
 
   private final ActorId actor;
   private final AtomicReference<Thread> inside = new AtomicReference<>();
@@ -84,8 +92,9 @@ public final class ActorThread {
    */
   public static void forEachThread(BiConsumer<Thread, ActorThread> visitor) {
     THREADS.forEach(
-        (thread, entered) -> {
-          ActorThread last = entered.last;
+        (thread, entry) -> {
+          Entered entered = entry.get();
+          ActorThread last = entered == null ? null : entered.last;
           if (last != null) {
             visitor.accept(thread, last);
           }

@@ -56,9 +56,7 @@ public final class ProcessPipes {
   public CompletableFuture<Void> finish() {
     stdout.finish(timeout);
     stderr.finish(timeout);
-    return copied
-        .thenRun(output::close)
-        .thenCompose(closed -> output.whenEchoed())
-        .acceptEither(AwakeClock.after(timeout), first -> {});
+    return AwakeClock.completeOnTimeout(
+        copied.thenRun(output::close).thenCompose(closed -> output.whenEchoed()), null, timeout);
   }
 }

@@ -54,10 +54,11 @@ final class ClassDigests {
   /**
    * The digest of a class, and the classes that it refers to.
    *
+   * @param url of the class file; a URL object may refer to the class loader, and keep it in memory
    * @param source the bytes of the class file if JShell may redefine the class, and otherwise empty
    */
   private record Entry(
-      URL file, long digest, Set<String> uses, byte[] source, boolean isReplaced) {}
+      String url, long digest, Set<String> uses, byte[] source, boolean isReplaced) {}
 
   ClassDigests(ClassLoader loader) {
     this.loader = loader;
@@ -85,7 +86,7 @@ final class ClassDigests {
    */
   Optional<Path> jarOf(String name) {
     return entry(name)
-        .map(entry -> IN_JAR.matcher(entry.file().toString()))
+        .map(entry -> IN_JAR.matcher(entry.url()))
         .filter(Matcher::matches)
         .map(jar -> new File(URLDecoder.decode(jar.group(1).replace("+", "%2B"), UTF_8)).toPath());
   }
@@ -108,7 +109,7 @@ final class ClassDigests {
       Optional<Entry> entry = entry(name);
       if (entry.isPresent()) {
         digests.put(name, entry.get().digest());
-        if (!entry.get().file().getProtocol().equals("jar") || isFollowed.test(name)) {
+        if (!entry.get().url().startsWith("jar:") || isFollowed.test(name)) {
           entry.get().uses().stream().filter(seen::add).forEach(open::add);
         }
       }
@@ -160,7 +161,12 @@ final class ClassDigests {
     long digest = Digests.of(strip(bytes, isOfShell, uses)) + (isReplaced ? 1 : 0);
     uses.removeIf(used -> !isCompared(used));
     return Optional.of(
-        new Entry(file, digest, Set.copyOf(uses), isOfShell ? bytes : new byte[0], isReplaced));
+        new Entry(
+            file.toString(),
+            digest,
+            Set.copyOf(uses),
+            isOfShell ? bytes : new byte[0],
+            isReplaced));
   }
 
   /**

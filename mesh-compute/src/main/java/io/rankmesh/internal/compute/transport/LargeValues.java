@@ -8,6 +8,7 @@ import io.rankmesh.internal.time.AwakeClock;
 import java.lang.ref.Cleaner;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
@@ -45,7 +46,10 @@ public final class LargeValues {
     byte[] address = node.address().getBytes(UTF_8);
     WeakReference<byte[]> kept = new WeakReference<>(value);
     long id = node.register((sender, request, elements) -> kept.get());
-    CLEANER.register(value, () -> node.unregister(id));
+    // The node may lead to the value, so a strong reference would keep both in memory for ever.
+    WeakReference<Connections> owner = new WeakReference<>(node);
+    CLEANER.register(
+        value, () -> Optional.ofNullable(owner.get()).ifPresent(it -> it.unregister(id)));
     return ByteBuffer.allocate(HEADER_BYTES + address.length)
         .put(REFERENCE)
         .putLong(id)
