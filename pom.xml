@@ -70,6 +70,7 @@
     <akka.version>2.8.5</akka.version>
     <akka-http.version>10.5.3</akka-http.version>
     <akka-management.version>1.4.0</akka-management.version>
+    <akka-persistence-jdbc.version>5.1.0</akka-persistence-jdbc.version>
     <scala.binary.version>2.13</scala.binary.version>
     <scala.version>2.13.18</scala.version>
     <config.version>1.4.10</config.version>
@@ -86,6 +87,7 @@
     <assertj.version>3.27.7</assertj.version>
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
     <archunit.version>1.5.1</archunit.version>
+    <h2.version>2.3.232</h2.version>
     <selenium.version>4.55.0</selenium.version>
     <axe.version>4.11.1</axe.version>
     <google-java-format.version>1.28.0</google-java-format.version>
@@ -254,6 +256,16 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.lightbend.akka</groupId>
+        <artifactId>akka-persistence-jdbc_${scala.binary.version}</artifactId>
+        <version>${akka-persistence-jdbc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.h2database</groupId>
+        <artifactId>h2</artifactId>
+        <version>${h2.version}</version>
       </dependency>
       <dependency>
         <groupId>org.seleniumhq.selenium</groupId>

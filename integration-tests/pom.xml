@@ -53,7 +53,22 @@
     <dependency>
       <!-- Most applications have it, and it checks the settings of joining nodes. -->
       <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-cluster-sharding_${scala.binary.version}</artifactId>
+      <artifactId>akka-cluster-sharding-typed_${scala.binary.version}</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-persistence-typed_${scala.binary.version}</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.lightbend.akka</groupId>
+      <artifactId>akka-persistence-jdbc_${scala.binary.version}</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -18,6 +18,7 @@ public final class PekkoEdition {
   private static final String PEKKO = "1.2.1";
   private static final String PEKKO_HTTP = "1.2.0";
   private static final String PEKKO_MANAGEMENT = "1.1.1";
+  private static final String PEKKO_JDBC = "1.1.1";
 
   /** Build output, and what generates or tests the edition from outside. */
   private static final Set<String> SKIPPED =
@@ -37,6 +38,7 @@ public final class PekkoEdition {
           new Rule("\\b2\\.8\\.5\\b", PEKKO),
           new Rule("(<akka-http\\.version>)[^<]+", "$1" + PEKKO_HTTP),
           new Rule("(<akka-management\\.version>)[^<]+", "$1" + PEKKO_MANAGEMENT),
+          new Rule("(<akka-persistence-jdbc\\.version>)[^<]+", "$1" + PEKKO_JDBC),
           new Rule(
               "akka\\.remote\\.testkit\\.", "akka.remote.transport.ThrottlerTransportAdapter\\$"),
           // The names of classes and loggers begin with org.apache. Those of settings do not.
