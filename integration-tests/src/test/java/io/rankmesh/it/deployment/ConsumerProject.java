@@ -90,6 +90,7 @@ public final class ConsumerProject {
       </project>
       """;
 
+  private final Path checkout;
   private final Path directory;
 
   /**
@@ -103,11 +104,8 @@ public final class ConsumerProject {
     this(checkout, directory);
     Files.writeString(
         directory.resolve("pom.xml"), POM.formatted(dependencies, String.join("", plugins)));
-    for (String source : List.of("embedding/EmbeddingProgram.java", "GreetingProgram.java")) {
-      copy(
-          checkout.resolve(SOURCES).resolve(source),
-          directory.resolve("src/main/java").resolve(source));
-    }
+    addSource("embedding/EmbeddingProgram.java");
+    addSource("GreetingProgram.java");
   }
 
   /** Copies a project of a built checkout, such as {@code examples/shop}. */
@@ -121,6 +119,7 @@ public final class ConsumerProject {
   }
 
   private ConsumerProject(Path checkout, Path directory) throws IOException {
+    this.checkout = checkout;
     this.directory = directory;
     forgetPublished();
     Path published = directory.resolve("published");
@@ -195,6 +194,13 @@ public final class ConsumerProject {
         "mesh-compute",
         "-am",
         "package");
+  }
+
+  /** Adds a file of {@code io.rankmesh.it.consumer}. */
+  void addSource(String source) {
+    copy(
+        checkout.resolve(SOURCES).resolve(source),
+        directory.resolve("src/main/java").resolve(source));
   }
 
   /** Builds the project, and returns the file names of its dependencies. */

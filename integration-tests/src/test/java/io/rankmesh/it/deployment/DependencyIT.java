@@ -3,6 +3,7 @@ package io.rankmesh.it.deployment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.it.consumer.embedding.EmbeddingProgram;
+import io.rankmesh.it.consumer.embedding.PersistentProgram;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.testing.Documentation;
 import java.nio.file.Files;
@@ -21,6 +22,8 @@ class DependencyIT {
   private static final Path CHECKOUT = Path.of(System.getProperty("mesh.checkout"));
   private static final String MAIN = EmbeddingProgram.class.getName();
   private static final String LOGBACK = dependency("ch.qos.logback", "logback-classic", "1.2.11");
+  private static final String NEW_LOGBACK =
+      dependency("ch.qos.logback", "logback-classic", "1.5.18");
 
   private static final String BOOT_PARENT =
       """
@@ -106,8 +109,7 @@ class DependencyIT {
 
   private void assertRunsOnPekko(String pekko, String scala) throws Exception {
     buildEdition();
-    String logback = dependency("ch.qos.logback", "logback-classic", "1.5.18");
-    String pom = withJackson("2.22.1", documented(edition, pekko, scala, logback));
+    String pom = withJackson("2.22.1", documented(edition, pekko, scala, NEW_LOGBACK));
     ConsumerProject project = new ConsumerProject(edition, directory, pom);
 
     assertThat(project.build())
@@ -116,6 +118,32 @@ class DependencyIT {
         .allMatch(
             jar -> jar.startsWith("pekko-") && jar.endsWith("_%s-%s.jar".formatted(scala, pekko)));
     succeeds(project.run(MAIN));
+  }
+
+  @Test
+  void aPersistentMemberKeepsItsWritesOnTheOldestAkka() throws Exception {
+    String persistence = dependency("com.typesafe.akka", "akka-persistence-typed_2.13", "2.6.21");
+    assertKeepsWrites(CHECKOUT, documented(CHECKOUT, "2.6.21", "2.13", LOGBACK + persistence));
+  }
+
+  @Test
+  void aPersistentMemberKeepsItsWritesOnPekko() throws Exception {
+    buildEdition();
+    String persistence = dependency("org.apache.pekko", "pekko-persistence-typed_2.13", "1.7.0");
+    assertKeepsWrites(edition, documented(edition, "1.7.0", "2.13", NEW_LOGBACK + persistence));
+  }
+
+  /** The mesh stops and replaces a member through internal API, which any version may change. */
+  private void assertKeepsWrites(Path checkout, String pom) throws Exception {
+    ConsumerProject project = new ConsumerProject(checkout, directory, pom);
+    project.addSource("embedding/PersistentProgram.java");
+    project.build();
+
+    try (Program program = project.run(PersistentProgram.class.getName())) {
+      assertThat(program.awaitExit()).as(program::toString).isZero();
+      assertThat(program.stdout().text())
+          .contains("after a restart: 100 events", "after a bad message: 101 events");
+    }
   }
 
   @Test
@@ -189,14 +217,14 @@ class DependencyIT {
         && !line.matches(".*(heartbeat|after shutdown.*StopQuarantinedSignal|Dev use only).*");
   }
 
-  /** Returns the documented elements of a POM, with {@code mesh-compute} and a logging library. */
-  private static String documented(Path checkout, String akka, String scala, String logging) {
+  /** Returns the documented elements of a POM, with {@code mesh-compute} and further libraries. */
+  private static String documented(Path checkout, String akka, String scala, String libraries) {
     return Documentation.blocks(checkout.resolve("docs/how-to/embed.md").toString(), "xml")
         .get(0)
         .replaceAll("\\$\\{(akka|pekko)\\.version}", akka)
         .replace("${scala.binary.version}", scala)
         .replace("mesh-cluster", "mesh-compute")
-        .replaceFirst("</dependencies>\\s*$", logging + "</dependencies>");
+        .replaceFirst("</dependencies>\\s*$", libraries + "</dependencies>");
   }
 
   /** The first BOM of a POM takes precedence. */

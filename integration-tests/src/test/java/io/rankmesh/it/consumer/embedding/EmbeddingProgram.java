@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /** An application that embeds a mesh, and logs an ask and an allReduce on local and JVM procs. */
 public final class EmbeddingProgram {
-  private static final Config SETTINGS =
+  static final Config SETTINGS =
       ConfigFactory.parseString(
           """
           akka.actor.provider = cluster
