@@ -8,12 +8,14 @@ import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import akka.serialization.JSerializer;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.ServiceSpec;
@@ -42,6 +44,10 @@ class SoleNodeServiceTest {
       mesh.link.delivery-timeout = 1h
       """
           .formatted(BrokenSerializer.class.getName(), Unreadable.class.getName());
+
+  static final ActorType<Object, String> SLOW =
+      ActorType.of("slow", Object.class, String.class, (spawn, none) -> stoppingAtPing())
+          .withStopMessage("finish");
 
   private ActorSystem<Void> node;
 
@@ -120,26 +126,31 @@ class SoleNodeServiceTest {
     ActorMesh<Object> service =
         declare("akka.coordinated-shutdown.phases.before-cluster-shutdown.timeout = 1s");
     formCluster(service);
-    var slow =
-        Mesh.get(node)
-            .service(
-                ServiceSpec.of(
-                        "slow",
-                        "part=1",
-                        Object.class,
-                        spawn ->
-                            Behaviors.receive(Object.class)
-                                .onMessage(
-                                    Ping.class,
-                                    ping -> {
-                                      ping.replyTo().tell("finished");
-                                      return Behaviors.stopped();
-                                    })
-                                .build())
-                    .withStopMessage("finish"));
+    var slow = ServiceSpec.of("slow", "part=1", Object.class, spawn -> stoppingAtPing());
+
+    assertFinishesInThePhaseOfSharding(Mesh.get(node).service(slow.withStopMessage("finish")));
+  }
+
+  private static Behavior<Object> stoppingAtPing() {
+    return Behaviors.receive(Object.class)
+        .onMessage(
+            Ping.class,
+            ping -> {
+              ping.replyTo().tell("finished");
+              return Behaviors.stopped();
+            })
+        .build();
+  }
+
+  private void assertFinishesInThePhaseOfSharding(ActorMesh<Object> slow) {
     get(slow.deliver("work"));
     ActorRef<Object> member = get(slow.member(0));
     CompletableFuture<String> finished = new CompletableFuture<>();
+    CoordinatedShutdown.get(node)
+        .addTask(
+            CoordinatedShutdown.PhaseBeforeClusterShutdown(),
+            "use-up-the-phase",
+            () -> new CompletableFuture<Done>());
     in(
         CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
         () ->
@@ -149,6 +160,16 @@ class SoleNodeServiceTest {
     node.terminate();
 
     assertThat(get(finished)).isEqualTo("finished");
+  }
+
+  /** No control plane hands such a rank over, so its host stops it by itself. */
+  @Test
+  @Tag("slow")
+  void aMemberOfARankThatCannotRestartMayFinishAsLate() {
+    formCluster(declare("akka.coordinated-shutdown.phases.before-cluster-shutdown.timeout = 1s"));
+    World world = get(Mesh.get(node).createWorld(WorldSpec.named("owned").withLocalProcs()));
+
+    assertFinishesInThePhaseOfSharding(get(world.spawn("slow", SLOW, "")));
   }
 
   private ActorMesh<Object> declare(String settings) {

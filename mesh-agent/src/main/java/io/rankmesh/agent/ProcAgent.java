@@ -265,6 +265,7 @@ public final class ProcAgent {
         .onMessage(
             ProcAgentCommand.MailboxTimeout.class,
             then(timer -> stop.handover().returnMailboxOfService()))
+        .onMessage(ProcAgentCommand.MemberStopTimeout.class, then(stop::onMemberTimeout))
         .onMessage(ProcAgentCommand.ProcStopTimeout.class, then(stop::onTimeout))
         .onMessage(ProcAgentCommand.SpawnLocally.class, this::onSpawnLocally)
         .onMessage(NewClient.class, then(this::onNewClient))

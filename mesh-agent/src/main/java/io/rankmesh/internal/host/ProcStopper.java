@@ -137,12 +137,12 @@ public final class ProcStopper {
       Instant now = WallClock.now();
       causes.put(proc, exit -> exit.withHostShutDown(node, now));
       Duration gracePeriod =
-          Collections.min(List.of(table.launch(proc).gracePeriod(), shutdown.stop()));
+          Collections.min(
+              List.of(table.launch(proc).gracePeriod(), shutdown.gracePeriodAfterDrain()));
       begin(proc, new Stop(gracePeriod, Kind.OTHER));
       notifyProc(proc, "its host is shutting down");
     }
-    boolean isMoving = requireNonNull(stops.get(proc)).kind == Kind.PLANNED_CHANGE;
-    killAfter(proc, isMoving ? shutdown.stop().plus(shutdown.overtime()) : shutdown.stop());
+    killAfter(proc, shutdown.stop().plus(shutdown.overtime()));
   }
 
   /** Stops a proc like {@link #stop}, but lets its actors finish their mailboxes first. */

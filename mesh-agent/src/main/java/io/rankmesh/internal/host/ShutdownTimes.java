@@ -7,15 +7,13 @@ import java.time.Duration;
 import scala.jdk.javaapi.DurationConverters;
 
 /**
- * How a host divides the time that the application's CoordinatedShutdown gives it. Restartable
- * ranks stop during three consecutive phases. The last is that of Cluster Sharding, so they have at
- * least as long as its entities. A quarter of each phase is left to kill procs and report their
- * exits.
+ * How a host divides the time that the application's CoordinatedShutdown gives it. Its ranks stop
+ * during three consecutive phases. The last is that of Cluster Sharding, so they have about as long
+ * as its entities. A quarter of each phase is left to kill procs and report their exits.
  *
- * @param drain the time in {@code service-stop}, in which only restartable ranks stop
- * @param stop the time in {@code before-cluster-shutdown}, after which all other ranks are killed
- * @param overtime the time in {@code cluster-sharding-shutdown-region}, after which restartable
- *     ranks are killed too
+ * @param drain the time in {@code service-stop}, when the restartable ranks begin to stop
+ * @param stop the time in {@code before-cluster-shutdown}, when all other ranks begin to stop
+ * @param overtime the time in {@code cluster-sharding-shutdown-region}, after which all are killed
  */
 public record ShutdownTimes(Duration drain, Duration stop, Duration overtime) {
   public static ShutdownTimes of(ActorSystem<?> system) {
@@ -30,11 +28,16 @@ public record ShutdownTimes(Duration drain, Duration stop, Duration overtime) {
     return DurationConverters.toJava(shutdown.timeout(phase)).multipliedBy(3).dividedBy(4);
   }
 
-  /**
-   * Returns the longest grace period of a restartable rank, 13 s by default. It ends before the
-   * rank is killed, so that interrupted actors can clean up.
-   */
+  /** Returns the longest grace period of a restartable rank, 13 s by default. */
   Duration gracePeriod() {
-    return Timeouts.limited(drain.plus(stop).plus(overtime.multipliedBy(3).dividedBy(4)));
+    return Timeouts.limited(drain.plus(gracePeriodAfterDrain()));
+  }
+
+  /**
+   * Returns the longest grace period of any other rank, 9 s by default. It ends before the rank is
+   * killed, so that interrupted actors can clean up.
+   */
+  Duration gracePeriodAfterDrain() {
+    return stop.plus(overtime.multipliedBy(3).dividedBy(4));
   }
 }

@@ -111,7 +111,10 @@ public abstract class Port implements InboundPort {
     /** Reports the outcome to a sender on this node, which may then modify the message. */
     public void confirm() {}
 
-    /** Returns the current time on the sender's {@link AwakeClock}, or a slightly later one. */
+    /**
+     * Returns the current time on the sender's {@link AwakeClock}, or a later one: a pause of the
+     * sender's JVM counts until the sender has resumed.
+     */
     abstract long senderNanos();
 
     /** Adds this envelope to a queue, which it leaves when its actor takes it from the mailbox. */

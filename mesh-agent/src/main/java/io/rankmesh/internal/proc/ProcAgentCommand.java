@@ -84,6 +84,9 @@ public sealed interface ProcAgentCommand extends DeadLetterSuppression {
    */
   record MailboxTimeout() implements ProcAgentCommand {}
 
+  /** In a planned stop, the member of a service has had as long as a leaving host would give it. */
+  record MemberStopTimeout(Duration after) implements ProcAgentCommand {}
+
   /** The time for all actors of a stopping proc has expired. */
   record ProcStopTimeout(Duration after) implements ProcAgentCommand {}
 

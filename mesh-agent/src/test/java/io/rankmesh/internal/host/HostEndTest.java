@@ -137,7 +137,7 @@ class HostEndTest {
     ActorTestKit application =
         TestKits.create(
             ConfigFactory.parseString(
-                    "akka.coordinated-shutdown.phases { before-cluster-shutdown.timeout = 1s, cluster-leave.timeout = 1h }")
+                    "akka.coordinated-shutdown.phases { before-cluster-shutdown.timeout = 1s, cluster-sharding-shutdown-region.timeout = 1s, cluster-leave.timeout = 1h }")
                 .withFallback(TestHost.config()));
     CompletableFuture<Done> left = new CompletableFuture<>();
     CoordinatedShutdown.get(application.system())

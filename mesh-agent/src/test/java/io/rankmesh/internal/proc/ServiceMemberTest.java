@@ -116,6 +116,36 @@ class ServiceMemberTest {
   }
 
   @Test
+  void aBadMessageThatEndsAWatchedChildAlsoRestartsItAtOnce() {
+    start(
+        declare(
+            Behaviors.setup(
+                context -> {
+                  ActorRef<Object> child = context.spawnAnonymous(worker());
+                  context.watch(child);
+                  return Behaviors.receiveMessage(
+                      message -> {
+                        child.tell(message);
+                        return Behaviors.same();
+                      });
+                })));
+
+    cast("bad");
+
+    Waiting.until("the restart", () -> starts.get() == 2);
+  }
+
+  @Test
+  void aMemberThatFailsOnItsOwnStashedMessageBacksOff() {
+    start(declare(stashingUntilWritten()));
+
+    self.tell("bad");
+    self.tell("written");
+
+    Waiting.until("the backoff", () -> !isMemberRunning());
+  }
+
+  @Test
   void aFloodOfBadMessagesIsSummarizedInTheLog() {
     start(declare(worker()));
     IntStream.range(0, 103).forEach(i -> cast("bad"));
@@ -190,7 +220,9 @@ class ServiceMemberTest {
   }
 
   static Stream<ProcMessage> stops() {
-    return Stream.of(MOVE, new StopAll("its world is stopped", Optional.of(GRACE_PERIOD)));
+    return Stream.of(
+        new HandOver("a move", GRACE_PERIOD, GRACE_PERIOD),
+        new StopAll("its world is stopped", Optional.of(GRACE_PERIOD)));
   }
 
   @ParameterizedTest
@@ -232,7 +264,7 @@ class ServiceMemberTest {
 
   @Test
   void aMemberThatIgnoresSignalsStopsAtOnce() {
-    start(declare(Behaviors.ignore()));
+    start(declare(Behaviors.supervise(Behaviors.ignore()).onFailure(SupervisorStrategy.restart())));
 
     proc.agent.tell(MOVE);
 
@@ -240,19 +272,18 @@ class ServiceMemberTest {
   }
 
   @Test
-  @DisplayName("PA-28: a member that does not stop may keep working, but is forced once it is idle")
-  void forcesAnIdleMemberToStop() {
+  @DisplayName("PA-28: a move forces a member to stop when a leave would, however busy it is")
+  void forcesAMemberToStop() {
     start(declare(worker()).withStopMessage("ignored"));
     proc.agent.tell(MOVE);
     handled.expectMessage("ignored");
-    for (int i = 0; i < 200; i++) {
-      pass(STEP);
-      self.tell(i);
-      handled.expectMessage(i);
-    }
+    pass(LEAVE.minus(STEP));
+    self.tell(1);
+    handled.expectMessage(1);
 
-    passTimeUntilTheExit();
+    pass(STEP);
 
+    Waiting.until("the exit", () -> !proc.exitCodes.isEmpty());
     assertThat(warnings()).singleElement().asString().contains("by force", "stop message");
   }
 
@@ -264,7 +295,14 @@ class ServiceMemberTest {
     handled.expectMessage("unanswered");
 
     proc.agent.tell(MOVE);
-    passTimeUntilTheExit();
+    // The agent compares its clock with the limit for replies, while no other deadline comes near.
+    Waiting.until(
+        "the exit",
+        () -> {
+          now = now.plus(STEP);
+          pass(Duration.ofMillis(5));
+          return !proc.exitCodes.isEmpty();
+        });
 
     assertThat(((AskFailure) never.next(1).get(0)).cause().isPlanned()).isTrue();
     assertThat(warnings()).singleElement().asString().contains("withStopMessage");

@@ -61,7 +61,7 @@ public sealed interface ProcMessage extends ProtocolMessage
    * @param gracePeriod how long the actors may take; they may work through their mailboxes during
    *     the first half
    * @param leaveGracePeriod the longest grace period that a shutdown of the host would allow. It
-   *     limits the waits for actors that may be idle.
+   *     limits the wait for replies, and the time for a service's member.
    */
   record HandOver(String reason, Duration gracePeriod, Duration leaveGracePeriod)
       implements ProcMessage {

@@ -15,6 +15,7 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Mesh;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.actor.Status;
 import io.rankmesh.topology.SliceName;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +30,7 @@ public final class PersistentProgram {
         inmem.event-adapters.gate = "%s"
         inmem.event-adapter-bindings."java.lang.String" = gate
       }
-      akka.coordinated-shutdown.default-phase-timeout = 10m
+      akka.persistence.journal.inmem.circuit-breaker.call-timeout = 10m
       mesh.client.grace-period = 10m
       """
           .formatted(Gate.class.getName());
@@ -74,6 +75,7 @@ public final class PersistentProgram {
     do {
       status = counter.status().join().worst();
     } while (!(status instanceof Status.Stopping) && !restarted.isDone());
+    awaitForcedStopOfAnotherMember(mesh);
     MAY_WRITE.complete(null);
     restarted.join();
     printCount("after a restart", counter);
@@ -81,6 +83,13 @@ public final class PersistentProgram {
     counter.cast(new Fail());
     counter.cast(new Add());
     printCount("after a bad message", counter);
+  }
+
+  /** Lets the time pass that a member has to stop, unless it is persistent. */
+  private static void awaitForcedStopOfAnotherMember(Mesh mesh) {
+    var stubborn = ServiceSpec.of("stubborn", "part=1", String.class, spawn -> Behaviors.ignore());
+    mesh.service(stubborn.withStopMessage("ignored")).deliver("start").join();
+    mesh.admin().restart(SliceName.parse("stubborn")).join();
   }
 
   private static void printCount(String when, ActorMesh<Command> counter) {

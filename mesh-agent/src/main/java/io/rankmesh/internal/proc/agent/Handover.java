@@ -31,14 +31,15 @@ import java.util.concurrent.CompletionStage;
  * move. The proc closes its inboxes, and asks each actor to stop once it has finished its mailbox
  * and replied to its asks, or after half of the grace period.
  *
- * <p>An actor that is working through what it has taken may use the whole grace period: new
- * messages would wait behind that work anyway. Any other wait only keeps the rank closed, so it is
- * limited to a fraction of {@link HandOver#leaveGracePeriod}, whether or not the host is leaving:
+ * <p>The rank takes no messages meanwhile, so a move must not take longer than the shutdown of its
+ * host would. Three waits are therefore limited by {@link HandOver#leaveGracePeriod}, whether or
+ * not the host is leaving:
  *
  * <ul>
- *   <li>an eighth for the mailbox of a service's member, whose successor can handle the rest;
- *   <li>a quarter for replies, which may never come;
- *   <li>a half for the member of a service that was asked to stop, and does nothing.
+ *   <li>The member of a service has an eighth of it for its mailbox. Its successor gets the rest.
+ *   <li>Any actor then has a quarter of it for its replies, which may never come.
+ *   <li>The member of a service must have stopped at its end, unless it is persistent. Such a
+ *       member is storing its backlog, which new messages would have to wait for anyway.
  * </ul>
  */
 public final class Handover {
@@ -81,6 +82,10 @@ public final class Handover {
       actor.ref().tell(new MailboxMarker(context.getSelf(), finished, OptionalLong.empty()));
     }
     startTimers(request.gracePeriod());
+    if (leaveGracePeriod.compareTo(gracePeriod) < 0) {
+      timers.startSingleTimer(
+          new ProcAgentCommand.MemberStopTimeout(leaveGracePeriod), leaveGracePeriod);
+    }
   }
 
   /** Adds the deadlines of a grace period that begins now. Returns false unless it is shorter. */
@@ -132,10 +137,7 @@ public final class Handover {
       timers.startSingleTimer(
           new ProcAgentCommand.HandedOver(actor.ref(), Optional.of(since)), POLL);
     } else {
-      actor.askToStop(
-          actor.guard().isOfService()
-              ? Optional.of(leaveGracePeriod.dividedBy(2))
-              : Optional.empty());
+      actor.askToStop();
     }
   }
 

@@ -107,7 +107,15 @@ public record ProcStop(
     timers.startSingleTimer(new ProcAgentCommand.ProcStopTimeout(stopTimeout), stopTimeout);
   }
 
-  /** Interrupts the actors that are still running. */
+  /** Ends the grace period of a service's proc early, unless its member is storing a backlog. */
+  public void onMemberTimeout(ProcAgentCommand.MemberStopTimeout timeout) {
+    if (actors.running().stream()
+        .anyMatch(actor -> actor.guard().isOfService() && !actor.guard().isFinishingWrites())) {
+      onTimeout(new ProcAgentCommand.ProcStopTimeout(timeout.after()));
+    }
+  }
+
+  /** Interrupts the actors that are still running, and stops them by force. */
   public void onTimeout(ProcAgentCommand.ProcStopTimeout timeout) {
     actors.abortAll(timeout.after());
     timers.startSingleTimer(

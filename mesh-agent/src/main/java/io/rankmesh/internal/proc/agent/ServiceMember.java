@@ -131,8 +131,7 @@ public final class ServiceMember<M> {
       lastUnlogged = Optional.of(failure);
       return false;
     }
-    LOG.error(
-        "{}: restarts after an exception, without the messages that it had stashed", id, failure);
+    LOG.error("{}: has thrown an exception, which loses what it had stashed", id, failure);
     return true;
   }
 

@@ -3,6 +3,7 @@ package io.rankmesh.internal.proc.lifecycle;
 import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
+import akka.actor.typed.DeathPactException;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
@@ -20,8 +21,6 @@ import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Intercepts all messages and signals of a user actor. The guard records which thread runs the
@@ -36,9 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>Each message costs a few writes, a compare-and-set and a clock read.
  */
 public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
-  private static final Logger LOG = LoggerFactory.getLogger(ActorGuard.class);
-
-  /** The interval at which a request to stop is repeated until the actor has stopped. */
+  /** The interval at which the stop signal is repeated until the actor has stopped. */
   private static final Duration STOP_INTERVAL = Duration.ofMillis(200);
 
   private final ActorThread thread;
@@ -47,7 +44,8 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   private final boolean isOfService;
   private volatile Optional<akka.actor.ActorContext> started = Optional.empty();
   private volatile boolean skipsDeliveries;
-  private volatile boolean skipsMailbox;
+  private volatile boolean isStopUrgent;
+  private volatile boolean isFinishingWrites;
   private volatile Optional<Failure> failure = Optional.empty();
 
   // Accessed only by the thread that runs the actor.
@@ -55,27 +53,19 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   private OptionalLong skippedAt = OptionalLong.empty();
   private boolean isRunning;
   private boolean isStopping;
-  private Duration idle = Duration.ZERO; // counted only while the actor is stopping
+  private boolean hasBegunDelivery;
 
   /** A message in an actor's mailbox that is meant for its guard. */
-  public sealed interface Instruction extends DeadLetterSuppression
-      permits MailboxMarker, Stop, RepeatStop {}
+  public sealed interface Instruction extends DeadLetterSuppression permits MailboxMarker, Stop {}
 
-  /**
-   * Asks an actor to stop.
-   *
-   * @param idleTimeout how long the actor may then go without a message before it is stopped by
-   *     force
-   */
-  record Stop(Optional<Duration> idleTimeout) implements Instruction {}
-
-  private record RepeatStop(Stop request) implements Instruction {}
+  /** Asks an actor to stop. */
+  record Stop() implements Instruction {}
 
   /** Where the member of a service has thrown an exception after its start. */
   public enum Failure {
-    /** In a cast, an ask, a message by name or a stashed message. */
+    /** In a cast, an ask or a message by name, which may have gone to a stash or a child first. */
     IN_MESSAGE,
-    /** Anywhere else, such as in a timer or a signal. */
+    /** Anywhere else, such as in a timer. */
     BY_ITSELF
   }
 
@@ -100,6 +90,11 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     return isOfService;
   }
 
+  /** Returns whether the actor is persistent, and has been asked to stop. */
+  public boolean isFinishingWrites() {
+    return isFinishingWrites;
+  }
+
   /** Returns where the actor has failed, if the caller has to log that failure. */
   public Optional<Failure> unloggedFailure() {
     return failure;
@@ -109,9 +104,9 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
    * Lets a {@link Stop} pass the messages ahead of it. An actor that has work to finish still gets
    * those that were sent to its ActorRef, such as the replies of its journal.
    */
-  void skipMailbox() {
+  void makeStopUrgent() {
     skipsDeliveries = true;
-    skipsMailbox = true;
+    isStopUrgent = true;
   }
 
   /**
@@ -147,13 +142,10 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     if (message instanceof MailboxMarker marker) {
       return onMarker(marker);
     }
-    if (message instanceof Stop stop) {
-      return isStopping ? Behaviors.same() : onStop(context, stop, target);
+    if (message instanceof Stop) {
+      return onStop(context, target);
     }
-    if (message instanceof RepeatStop repeat) {
-      return onStop(context, repeat.request(), target);
-    }
-    if (skipsMailbox && hasNothingToFinish(context)) {
+    if (isStopUrgent && hasNothingToFinish(context)) {
       context.asJava().getSystem().deadLetters().tell(message);
       return Behaviors.stopped();
     }
@@ -168,9 +160,10 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
       return Behaviors.same();
     }
     handed = delivery;
+    hasBegunDelivery = true;
     try {
       return receive(context, delivery.message(), target);
-    } catch (RuntimeException e) { // also from the constructor that puts replyTo into a request
+    } catch (RuntimeException e) { // message() runs the constructor of a request's record
       if (isOfService) {
         return failWithoutLogging(e);
       }
@@ -181,44 +174,26 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   }
 
   private boolean hasNothingToFinish(TypedActorContext<Object> context) {
-    return stopMessage.isEmpty() && !BehaviorInternals.mayHaveStash(context);
+    return stopMessage.isEmpty()
+        && !BehaviorInternals.isPersistent(context)
+        && !BehaviorInternals.mayBeRestarting(context);
   }
 
-  private Behavior<M> onStop(
-      TypedActorContext<Object> context, Stop stop, ReceiveTarget<M> target) {
+  private Behavior<M> onStop(TypedActorContext<Object> context, ReceiveTarget<M> target) {
     if (hasNothingToFinish(context)) {
       return Behaviors.stopped();
     }
     boolean isFirst = !isStopping;
     isStopping = true;
     skipsDeliveries = true;
-    idle = isFirst ? Duration.ZERO : idle.plus(STOP_INTERVAL);
-    if (stop.idleTimeout().filter(limit -> idle.compareTo(limit) > 0).isPresent()) {
-      warnOfForcedStop(
-          "it has handled no message for " + idle.toMillis() + " ms",
-          ActorLifecycle.RAISE_SHUTDOWN_TIMEOUT);
-      return Behaviors.stopped();
+    if (BehaviorInternals.isPersistent(context)) {
+      isFinishingWrites = true;
     }
-    context.asJava().scheduleOnce(STOP_INTERVAL, context.asJava().getSelf(), new RepeatStop(stop));
     if (stopMessage.isEmpty()) {
+      context.asJava().scheduleOnce(STOP_INTERVAL, context.asJava().getSelf(), new Stop());
       return run(Stop.class, () -> BehaviorInternals.signalStop(context).narrow());
     }
     return isFirst ? receive(context, stopMessage.get(), target) : Behaviors.same();
-  }
-
-  /** Logs that the actor is stopped before it has finished. May be called on any thread. */
-  void warnOfForcedStop(String why, String forMoreTime) {
-    LOG.warn(
-        "{}: did not stop in time, and is stopped by force, which loses what it has stashed: {}; {}, or {}",
-        thread.actor(),
-        why,
-        stopMessage
-            .map(
-                stop ->
-                    "let it return Behaviors.stopped() soon after its stop message "
-                        + stop.getClass().getSimpleName())
-            .orElse("give it less work at a time, declare a stop message with withStopMessage"),
-        forMoreTime);
   }
 
   private Behavior<M> onMarker(MailboxMarker marker) {
@@ -231,7 +206,6 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
 
   private Behavior<M> receive(
       TypedActorContext<Object> context, Object message, ReceiveTarget<M> target) {
-    idle = Duration.ZERO;
     return run(message.getClass(), () -> target.apply(context, messages(message)));
   }
 
@@ -252,7 +226,6 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     if (!(signal instanceof PostStop) && !mayRun.getAsBoolean()) {
       return Behaviors.same();
     }
-    idle = Duration.ZERO;
     return run(signal.getClass(), () -> target.apply(context, signal));
   }
 
@@ -281,7 +254,9 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   }
 
   private Behavior<M> failWithoutLogging(Throwable thrown) {
-    boolean isInMessage = handed != null || BehaviorInternals.isFromStash(thrown);
+    boolean isDelayed =
+        BehaviorInternals.isFromStash(thrown) || thrown instanceof DeathPactException;
+    boolean isInMessage = handed != null || (hasBegunDelivery && isDelayed);
     failure = Optional.of(isInMessage ? Failure.IN_MESSAGE : Failure.BY_ITSELF);
     return BehaviorInternals.failWithoutLogging(thrown);
   }

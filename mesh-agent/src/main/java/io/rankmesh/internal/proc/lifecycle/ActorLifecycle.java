@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
 public final class ActorLifecycle {
   /** The remedy for an actor that needs more time than the shutdown of its node would leave it. */
   public static final String RAISE_SHUTDOWN_TIMEOUT =
-      "raise akka.coordinated-shutdown.phases.service-stop.timeout";
+      "raise akka.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout";
 
   /** The assumed upper bound of the time between the arrival of a request and its handling. */
   private static final Duration IN_AGENTS_MAILBOX = Duration.ofSeconds(1);
@@ -109,19 +109,15 @@ public final class ActorLifecycle {
       ActorGuard<?> guard,
       GuardedRuntime runtime,
       Class<?> messages) {
-    /**
-     * Asks the actor to stop after its mailbox. Only the first request has an effect.
-     *
-     * @param idleTimeout how long it may then go without a message before it is stopped by force
-     */
-    public void askToStop(Optional<Duration> idleTimeout) {
-      ref.tell(new ActorGuard.Stop(idleTimeout));
+    /** Asks the actor to stop after its mailbox. */
+    public void askToStop() {
+      ref.tell(new ActorGuard.Stop());
     }
 
     /** Asks the actor to stop after its current message, and the work that it has already taken. */
     public void askToStopNow() {
-      guard.skipMailbox();
-      askToStop(Optional.empty());
+      guard.makeStopUrgent();
+      askToStop();
     }
   }
 
@@ -331,7 +327,7 @@ public final class ActorLifecycle {
   }
 
   public void onMailboxDrained(ProcAgentCommand.MailboxDrained drained) {
-    find(drained.ref()).ifPresent(actor -> actor.askToStop(Optional.empty()));
+    find(drained.ref()).ifPresent(GuardedActor::askToStop);
   }
 
   private Child beginStop(StopActor stop) {
@@ -397,20 +393,26 @@ public final class ActorLifecycle {
   public void abortAll(Duration stopTimeout) {
     ledger.abortAll(stopTimeout, setup.now());
     String forMoreTime =
-        "raise mesh.client.grace-period, and for the shutdown of a node also "
-            + RAISE_SHUTDOWN_TIMEOUT;
+        "%s and mesh.client.grace-period, which have left it %s ms"
+            .formatted(RAISE_SHUTDOWN_TIMEOUT, stopTimeout.toMillis());
     ledger.aborted().forEach(actor -> stopByForce(actor, forMoreTime));
   }
 
   private void stopByForce(ActorId actor, String forMoreTime) {
     Child child = requireNonNull(children.get(actor));
-    String doing =
-        child
-            .guard()
-            .thread()
-            .activity()
-            .orElse("waiting for its children or its writes, or handling many messages");
-    child.guard().warnOfForcedStop(doing, forMoreTime);
+    String doing = child.guard().thread().activity().orElse("no handler is blocked");
+    String remedy =
+        child.guard().hasStopMessage()
+            ? "let it return Behaviors.stopped() soon after its stop message"
+            : "give it less work at a time";
+    context
+        .getLog()
+        .warn(
+            "{}: did not stop in time, and is stopped by force, which loses what it has stashed: {}; {}, or {}",
+            actor,
+            doing,
+            remedy,
+            forMoreTime);
     context.stop(child.ref());
     interrupt(child);
   }

@@ -1,13 +1,14 @@
 package io.rankmesh.internal.proc.lifecycle;
 
+import akka.Done;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.TypedActorContext;
-import akka.actor.typed.internal.AbstractSupervisor;
 import akka.actor.typed.internal.BehaviorImpl;
 import akka.actor.typed.internal.InterceptorImpl;
 import akka.actor.typed.internal.PoisonPill;
 import akka.actor.typed.internal.UnstashException;
 import akka.actor.typed.javadsl.Behaviors;
+import java.util.stream.Stream;
 
 /**
  * Adapter for Akka's internal API: stops and fails typed behaviours. Akka Persistence and
@@ -15,21 +16,34 @@ import akka.actor.typed.javadsl.Behaviors;
  * the methods only while the actor handles a message.
  */
 final class BehaviorInternals {
+  /** The package of Akka Persistence, which need not be on the class path. */
+  private static final String PERSISTENCE = Done.class.getPackageName() + ".persistence.";
+
   private BehaviorInternals() {}
 
+  /** Returns whether the actor runs an EventSourcedBehavior or a DurableStateBehavior. */
+  static boolean isPersistent(TypedActorContext<?> context) {
+    return interceptors(context)
+        .anyMatch(layer -> layer.interceptor().getClass().getName().startsWith(PERSISTENCE));
+  }
+
   /**
-   * Returns whether Akka may have stashed messages for this actor. That is so if its behaviour has
-   * a supervisor, which each persistent behaviour does.
+   * Returns whether a supervisor may be stashing the actor's messages until it restarts the actor.
+   * The behaviour is empty during that time.
    */
-  static boolean mayHaveStash(TypedActorContext<?> context) {
+  static boolean mayBeRestarting(TypedActorContext<?> context) {
+    return interceptors(context)
+        .anyMatch(layer -> layer.nestedBehavior().equals(Behaviors.empty()));
+  }
+
+  private static Stream<InterceptorImpl<?, ?>> interceptors(TypedActorContext<?> context) {
+    Stream.Builder<InterceptorImpl<?, ?>> all = Stream.builder();
     Behavior<?> layer = context.asScala().currentBehavior();
     while (layer instanceof InterceptorImpl<?, ?> outer) {
-      if (outer.interceptor() instanceof AbstractSupervisor) {
-        return true;
-      }
+      all.add(outer);
       layer = outer.nestedBehavior();
     }
-    return false;
+    return all.build();
   }
 
   /**
