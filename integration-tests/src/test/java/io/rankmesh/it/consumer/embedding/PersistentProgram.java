@@ -31,6 +31,7 @@ public final class PersistentProgram {
         inmem.event-adapter-bindings."java.lang.String" = gate
       }
       akka.persistence.journal.inmem.circuit-breaker.call-timeout = 10m
+      akka.coordinated-shutdown.phases.before-cluster-shutdown.timeout = 5s
       mesh.client.grace-period = 10m
       """
           .formatted(Gate.class.getName());
@@ -87,7 +88,15 @@ public final class PersistentProgram {
 
   /** Lets the time pass that a member has to stop, unless it is persistent. */
   private static void awaitForcedStopOfAnotherMember(Mesh mesh) {
-    var stubborn = ServiceSpec.of("stubborn", "part=1", String.class, spawn -> Behaviors.ignore());
+    // It ignores its stop message only while the journal is blocked, so it does not delay the exit.
+    var stubborn =
+        ServiceSpec.of(
+            "stubborn",
+            "part=1",
+            String.class,
+            spawn ->
+                Behaviors.receiveMessage(
+                    any -> MAY_WRITE.isDone() ? Behaviors.stopped() : Behaviors.same()));
     mesh.service(stubborn.withStopMessage("ignored")).deliver("start").join();
     mesh.admin().restart(SliceName.parse("stubborn")).join();
   }
