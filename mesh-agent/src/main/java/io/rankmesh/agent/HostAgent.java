@@ -13,7 +13,6 @@ import akka.japi.function.Function;
 import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.Inspection.HostProcs;
 import io.rankmesh.internal.concurrent.Background;
-import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.host.ChildSupervisor;
 import io.rankmesh.internal.host.ControlPlaneBatcher;
 import io.rankmesh.internal.host.HostAgentCommand;
@@ -67,6 +66,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import scala.jdk.javaapi.DurationConverters;
 
 /**
@@ -169,16 +169,20 @@ public final class HostAgent {
    */
   private void stopProcsFirst(CoordinatedShutdown shutdown, ActorRef<HostAgentCommand> self) {
     Duration wait = ShutdownTimes.of(context.getSystem()).stop();
-    CompletableFuture<Done> stopped = new CompletableFuture<>();
+    CompletableFuture<Done> begun = new CompletableFuture<>();
+    CompletableFuture<Done> stopped = begun.thenCompose(any -> stopProcs(shutdown, self));
+    // Either phase begins the stop, because a host that has only just started may miss the first.
+    Supplier<CompletableFuture<Done>> stop =
+        () -> {
+          begun.complete(Done.getInstance());
+          return stopped.copy();
+        };
     shutdown.addTask(
         CoordinatedShutdown.PhaseBeforeClusterShutdown(),
         "mesh-host-procs",
-        () -> {
-          Futures.always(stopProcs(shutdown, self), () -> stopped.complete(Done.getInstance()));
-          return Background.completeOnTimeout(stopped.copy(), Done.getInstance(), wait);
-        });
+        () -> Background.completeOnTimeout(stop.get(), Done.getInstance(), wait));
     shutdown.addTask(
-        CoordinatedShutdown.PhaseClusterShardingShutdownRegion(), "mesh-host-procs", () -> stopped);
+        CoordinatedShutdown.PhaseClusterShardingShutdownRegion(), "mesh-host-procs", stop::get);
   }
 
   private CompletableFuture<Done> stopProcs(
