@@ -1,28 +1,13 @@
 package io.rankmesh;
 
-import akka.actor.Address;
-import akka.actor.BootstrapSetup;
-import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.ActorType;
-import io.rankmesh.internal.client.UnfinishedWork;
-import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.downing.Leases;
+import io.rankmesh.internal.launch.LocalNodes;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A complete mesh in this JVM. Runs the control plane, a client, and one or more hosts on free
@@ -33,33 +18,14 @@ import org.slf4j.LoggerFactory;
  * nodes, number of control plane nodes and store in its settings.
  */
 public final class LocalMesh implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(LocalMesh.class);
-
-  private static final long CLOSE_TIMEOUT_S = 30;
   private static final int MAX_HOSTS_ON_DEMAND = 64;
-
-  /**
-   * Settings that make this mesh a separate cluster. They override any settings in application.conf
-   * for the application's real cluster.
-   */
-  private static final Config OWN_CLUSTER =
-      ConfigFactory.parseString(
-          """
-          akka.remote.artery.bind { hostname = "", port = "" }
-          mesh.control-plane-nodes = 1
-          mesh.store.directory = off
-          """);
 
   /**
    * The nodes of the mesh. The first node runs the control plane, and may run a host. Each other
    * node runs a host.
    */
-  private final List<ActorSystem<Void>> nodes = new CopyOnWriteArrayList<>();
+  private final LocalNodes nodes;
 
-  private final Config settings;
-  private final MeshSetup setup;
-  private final UnaryOperator<NodeConfig> options;
-  private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
   private final Mesh mesh;
   private boolean isClosed; // guarded by this
 
@@ -69,11 +35,12 @@ public final class LocalMesh implements AutoCloseable {
       Config settings,
       MeshSetup setup,
       UnaryOperator<NodeConfig> options) {
-    this.settings = settings;
-    this.setup = setup;
-    this.options = options;
+    this.nodes = new LocalNodes(settings, setup, options);
     NodeConfig first = NodeConfig.withRoles(MeshRoles.SYSTEM);
-    this.mesh = Mesh.get(addNode(isHost ? first.withRole(MeshRoles.HOST) : first, port, settings));
+    this.mesh =
+        Mesh.get(
+            nodes.add(
+                isHost ? first.withRole(MeshRoles.HOST) : first, port, ConfigFactory.empty()));
   }
 
   /**
@@ -137,43 +104,14 @@ public final class LocalMesh implements AutoCloseable {
    * @throws IllegalStateException if the mesh is closed
    */
   public synchronized ActorSystem<?> addHost(Config overrides) {
-    if (isClosed) {
-      throw new IllegalStateException("cannot add a host to a mesh that is closed");
-    }
-    return addNode(NodeConfig.withRoles(MeshRoles.HOST), 0, overrides.withFallback(settings));
+    ActorSystem<?> host = nodes.add(NodeConfig.withRoles(MeshRoles.HOST), 0, overrides);
+    Leases.get(host).shareJvmWith(Leases.get(system()));
+    return host;
   }
 
   /** Returns the ActorSystems of the hosts, oldest first, except those that have terminated. */
   public List<ActorSystem<?>> hosts() {
-    return List.copyOf(
-        nodes.stream()
-            .filter(node -> !node.whenTerminated().isCompleted())
-            .filter(node -> Cluster.get(node).selfMember().hasRole(MeshRoles.HOST))
-            .toList());
-  }
-
-  private ActorSystem<?> addNode(NodeConfig roles, int port, Config ofNode) {
-    Thread thread = Thread.currentThread();
-    ClassLoader ofThread = thread.getContextClassLoader();
-    thread.setContextClassLoader(classLoader); // finds the application's settings and actor types
-    try {
-      NodeConfig own = roles.withAddress("127.0.0.1", port);
-      Config config =
-          options.apply(own.withSeeds(List.of())).over(OWN_CLUSTER.withFallback(ofNode));
-      ActorSystem<Void> node =
-          ActorSystem.create(
-              Behaviors.empty(),
-              NodeConfig.SYSTEM_NAME,
-              ActorSystemSetup.create(BootstrapSetup.create(config), setup));
-      nodes.add(node);
-      Address first = Cluster.get(nodes.get(0)).selfMember().address();
-      Cluster.get(node).manager().tell(Join.create(first));
-      Mesh.get(node);
-      Leases.get(node).shareJvmWith(Leases.get(nodes.get(0)));
-      return node;
-    } finally {
-      thread.setContextClassLoader(ofThread);
-    }
+    return nodes.withRole(MeshRoles.HOST);
   }
 
   public Mesh mesh() {
@@ -182,7 +120,7 @@ public final class LocalMesh implements AutoCloseable {
 
   /** Returns the ActorSystem of the control plane and the client. */
   public ActorSystem<?> system() {
-    return nodes.get(0);
+    return mesh.system();
   }
 
   /**
@@ -195,25 +133,6 @@ public final class LocalMesh implements AutoCloseable {
     synchronized (this) {
       isClosed = true;
     }
-    if (!mesh.whenTerminated().isDone()) {
-      UnfinishedWork.get(system()).warn();
-      try {
-        // A control plane that is already stopping may not reply.
-        CompletableFuture.anyOf(mesh.admin().shutdown(), mesh.whenTerminated()).join();
-      } catch (CompletionException e) {
-        LOG.warn("the mesh did not stop gracefully: {}", e.getMessage());
-      }
-    }
-    nodes.forEach(ActorSystem::terminate);
-    try {
-      for (ActorSystem<Void> node : nodes) {
-        Background.fromAkka(node.getWhenTerminated()).get(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
-      }
-      UnfinishedWork.get(system()).awaitHandlers();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException e) {
-      throw new IllegalStateException("a node of the mesh did not stop: " + e, e);
-    }
+    nodes.close();
   }
 }

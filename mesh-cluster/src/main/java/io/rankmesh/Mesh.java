@@ -160,8 +160,9 @@ public final class Mesh implements Extension, AutoCloseable {
   }
 
   /**
-   * Returns the mesh of an ActorSystem. The first call starts the parts of the mesh that the roles
-   * of this node require.
+   * Returns the mesh of an ActorSystem. An application's node with the role {@code mesh-system} or
+   * {@code mesh-host} has started it with the ActorSystem. On any other node, the first call starts
+   * it.
    *
    * @param system its {@code akka.actor.provider} must be {@code cluster}
    * @throws IllegalArgumentException if a setting or role of the mesh is invalid; the message names

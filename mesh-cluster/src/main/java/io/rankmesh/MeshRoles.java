@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** The cluster roles that make a node part of a mesh. */
 public final class MeshRoles {
-  /** The node can run the control plane. The oldest node with this role runs it. */
+  /** The node keeps a copy of the mesh's state. The oldest such node runs the control plane. */
   public static final String SYSTEM = "mesh-system";
 
   /** The node starts procs. */

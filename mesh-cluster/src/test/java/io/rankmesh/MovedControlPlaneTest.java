@@ -10,35 +10,43 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.WorldId;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A user's view of a control plane that moves to another node. */
 @Tag("faults") // Waits for the renewal of a subscription.
 class MovedControlPlaneTest {
-  @AutoClose private static Nodes nodes;
+  @TempDir private static Path stores;
+  private static Nodes nodes;
   private static ActorSystem<Void> first;
   private static ActorSystem<Void> client;
 
   @BeforeAll
   static void start() {
-    nodes = new Nodes("mesh.control-plane-nodes = 3");
-    first = nodes.control();
+    nodes = new Nodes();
+    first = nodes.voter(stores);
     Nodes.join(
         first,
-        nodes.control(),
-        nodes.control(),
+        nodes.voter(stores),
+        nodes.voter(stores),
         nodes.host("hostmoved[0]"),
         nodes.host("hostother[0]"));
     client = nodes.client();
+  }
+
+  @AfterAll
+  static void stop() {
+    nodes.close();
   }
 
   @Test

@@ -9,7 +9,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.typed.Cluster;
+import akka.cluster.Cluster;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -19,21 +19,11 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.internal.protocol.WorldRecord;
-import io.rankmesh.internal.store.Backups;
-import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.Epoch.RecordVersion;
+import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldUid;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -42,9 +32,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** An application's cluster loses its control plane with all stores, while its hosts survive. */
@@ -56,8 +44,14 @@ class NewMeshTest {
       akka.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
       akka.cluster.downing-provider-class = "akka.cluster.sbr.SplitBrainResolverProvider"
       akka.cluster.failure-detector.acceptable-heartbeat-pause = 11s
-      akka.cluster.split-brain-resolver { stable-after = 3s, down-all-when-unstable = off }
+      akka.cluster.split-brain-resolver {
+        stable-after = 3s
+        down-all-when-unstable = off
+        active-strategy = keep-oldest
+        keep-oldest.down-if-alone = off
+      }
       akka.cluster.jmx.enabled = off
+      akka.remote.artery.advanced.test-mode = on
       mesh.client.grace-period = 1s
       mesh.host.advanced.exit-timeout = 1s
       mesh.system.advanced.host-report-interval = 200ms
@@ -71,8 +65,6 @@ class NewMeshTest {
   private final Queue<Integer> overlaps = new ConcurrentLinkedQueue<>();
   private final CompletableFuture<Void> released = new CompletableFuture<>();
 
-  @TempDir private Path directory;
-
   /** Asks for the member's rank. A blocking request then holds its thread, even if interrupted. */
   record Request(boolean blocks, ActorRef<Integer> replyTo) implements MeshSerializable {}
 
@@ -84,13 +76,11 @@ class NewMeshTest {
     nodes.forEach(node -> get(node.getWhenTerminated()));
   }
 
-  @ParameterizedTest(name = "the old mesh is ahead of the clock: {0}")
-  @ValueSource(booleans = {false, true})
+  @Test
   @DisplayName("SA-29, HA-37: hosts stop their old ranks before a service starts in the new mesh")
-  void hostsServeTheNewMesh(boolean isAhead) throws IOException {
-    List<ActorSystem<Void>> hosts =
-        List.of(start(MeshRoles.HOST, "off"), start(MeshRoles.HOST, "off"));
-    ActorSystem<Void> lost = start(MeshRoles.SYSTEM, isAhead ? storeOfTomorrow() : "off");
+  void hostsServeTheNewMesh() {
+    List<ActorSystem<Void>> hosts = List.of(start(MeshRoles.HOST), start(MeshRoles.HOST));
+    ActorSystem<Void> lost = start(MeshRoles.SYSTEM);
     Nodes.join(hosts.get(0), hosts.get(1), lost);
     Mesh mesh = Mesh.get(hosts.get(0));
     ActorMesh<Request> index = service(hosts.get(0));
@@ -105,7 +95,7 @@ class NewMeshTest {
 
     lost.terminate();
     Waiting.until("the removal", () -> Cluster.get(hosts.get(0)).state().members().size() == 2);
-    Nodes.joinTo(Nodes.address(hosts.get(0)), start(MeshRoles.SYSTEM, "off"));
+    Nodes.joinTo(Nodes.address(hosts.get(0)), start(MeshRoles.SYSTEM));
 
     Waiting.untilAsserted(() -> assertThat(running).containsExactly(0));
     assertThatThrownBy(() -> get(old.exits()))
@@ -125,7 +115,7 @@ class NewMeshTest {
     log.detachAppender(logged);
     assertThat(overlaps).isEmpty();
     assertThat(after.executionId()).isNotEqualTo(before.executionId());
-    assertThat(after.epoch() < before.epoch()).isEqualTo(isAhead);
+
     assertThat(hosts).noneMatch(host -> host.getWhenTerminated().toCompletableFuture().isDone());
     assertThat(List.copyOf(logged.list))
         .filteredOn(event -> event.getLevel().equals(Level.WARN))
@@ -135,39 +125,37 @@ class NewMeshTest {
         .hasSameSizeAs(hosts);
   }
 
+  @Test
+  @DisplayName("SA-29: a new mesh waits for the lease of a host that was removed before it began")
+  void waitsForARemovedHost() {
+    ActorSystem<Void> witness = start(MeshRoles.HOST);
+    ActorSystem<Void> removed = start(MeshRoles.HOST, MeshRoles.SYSTEM);
+    Nodes.join(witness, removed);
+    get(service(removed).ask(Integer.class, to -> new Request(false, to)).barrier());
+    starts.clear();
+
+    Network.disconnect(witness, removed.address());
+    Cluster.get(witness).down(removed.address());
+    Waiting.until("the removal", () -> Cluster.get(witness).state().members().size() == 1);
+    service(witness);
+    Nodes.joinTo(Nodes.address(witness), start(MeshRoles.SYSTEM));
+
+    Waiting.until("a start", () -> !starts.isEmpty());
+    assertThat(Leases.get(witness).timeOfDownedHosts()).isZero();
+    assertThat(overlaps).isEmpty();
+  }
+
   private static WorldSpec onBothHosts() {
     return WorldSpec.named("train").withShape("host=2").withProcsPerHost(1).withLocalProcs();
   }
 
-  /** Returns the store of a mesh whose epochs and incarnation numbers are a day ahead. */
-  private String storeOfTomorrow() throws IOException {
-    Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
-    Epoch epoch = new Epoch(tomorrow.toEpochMilli());
-    WorldRecord earlier =
-        new WorldRecord.Ended(
-            new RecordVersion(epoch, 1),
-            new WorldId("index"),
-            WorldUid.NONE,
-            tomorrow.toEpochMilli(),
-            tomorrow,
-            List.of(),
-            Optional.empty());
-    Path backup = directory.resolve("backup");
-    Path store = directory.resolve("store");
-    new Backups(nodes.get(0)).write(backup, "mesh", epoch, List.of(earlier), List.of());
-    MeshAdmin.restore(backup, store, 1);
-    return store.toString();
-  }
-
-  private ActorSystem<Void> start(String role, String store) {
+  private ActorSystem<Void> start(String... roles) {
     Config config =
-        ConfigFactory.parseMap(
-                Map.of("akka.cluster.roles", List.of(role), "mesh.store.directory", store))
+        ConfigFactory.parseMap(Map.of("akka.cluster.roles", List.of(roles)))
             .withFallback(ConfigFactory.parseString(SETTINGS))
             .withFallback(ConfigFactory.load());
     ActorSystem<Void> node = ActorSystem.create(Behaviors.empty(), "shop", config);
     nodes.add(node);
-    Mesh.get(node);
     return node;
   }
 

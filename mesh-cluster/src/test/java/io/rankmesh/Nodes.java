@@ -16,8 +16,10 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.HostId;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Nodes of a mesh, each with its own ActorSystem in this JVM. A terminated node is lost to the
@@ -45,6 +47,18 @@ final class Nodes implements AutoCloseable {
 
   ActorSystem<Void> control() {
     return node(MeshRoles.SYSTEM);
+  }
+
+  /** Starts one of three control plane nodes. */
+  ActorSystem<Void> voter(Path stores) {
+    Config own =
+        ConfigFactory.parseMap(
+            Map.of(
+                "mesh.control-plane-nodes",
+                3,
+                "mesh.store.directory",
+                stores.resolve("store-" + all.size()).toString()));
+    return node(ReservedPorts.next(), own.withFallback(settings), MeshRoles.SYSTEM);
   }
 
   ActorSystem<Void> host(String id) {

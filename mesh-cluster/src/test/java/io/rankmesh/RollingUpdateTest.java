@@ -38,6 +38,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -57,7 +58,6 @@ class RollingUpdateTest {
       akka.cluster.jmx.enabled = off
       akka.cluster.roles = [mesh-system, mesh-host]
       akka.coordinated-shutdown.default-phase-timeout = 2m
-      mesh.control-plane-nodes = 3
       """;
 
   /** No step of an orderly deployment may wait for this margin. */
@@ -67,6 +67,7 @@ class RollingUpdateTest {
   private final Logger log = (Logger) LoggerFactory.getLogger("io.rankmesh");
   private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
   private final Queue<String> violations = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger starts = new AtomicInteger();
   private final Map<Integer, String> running = new ConcurrentHashMap<>();
 
   /** The number of the last request that each rank has handled from each sender. */
@@ -85,8 +86,7 @@ class RollingUpdateTest {
   @Test
   @DisplayName("SA-28, AM-8: deployments fail no request, repeat none, and log no warning")
   void survivesDeployments() {
-    IntStream.range(0, 3).forEach(i -> start(ReservedPorts.next(), 1, LONG_MARGIN));
-    nodes.forEach(this::sendRequests);
+    IntStream.range(0, 3).forEach(i -> sendRequests(start(ReservedPorts.next(), 1, LONG_MARGIN)));
     awaitEvenLayout();
     logged.start();
     log.addAppender(logged);
@@ -101,8 +101,10 @@ class RollingUpdateTest {
       sendRequests(start(old.address().getPort().orElseThrow(), 3, LONG_MARGIN));
     }
     awaitEvenLayout();
-    leave(nodes.get(0));
-    awaitEvenLayout();
+    while (nodes.size() > 1) {
+      leave(nodes.get(0));
+      awaitEvenLayout();
+    }
     nodes.forEach(node -> get(service(node).deliver(new Put("last", -1, node.ignoreRef()))));
 
     log.detachAppender(logged);
@@ -144,6 +146,34 @@ class RollingUpdateTest {
     assertThat(violations).isEmpty();
   }
 
+  @Test
+  @DisplayName("SA-30: the one of two nodes that the resolver keeps also keeps its ranks")
+  void theSurvivorKeepsItsRanks() {
+    String keepOldest =
+        """
+        akka.cluster.failure-detector.acceptable-heartbeat-pause = 11s
+        akka.cluster.split-brain-resolver {
+          stable-after = 3s
+          down-all-when-unstable = off
+          active-strategy = keep-oldest
+          keep-oldest.down-if-alone = off
+        }
+        akka.remote.artery.advanced.test-mode = on
+        """;
+    ActorSystem<Void> kept = start(ReservedPorts.next(), 1, keepOldest);
+    ActorSystem<Void> lost = start(ReservedPorts.next(), 1, keepOldest);
+    awaitEvenLayout();
+    starts.set(0);
+
+    Network.disconnect(kept, lost.address());
+    get(lost.getWhenTerminated());
+    nodes.remove(lost);
+
+    awaitEvenLayout();
+    assertThat(starts).hasValue(RANKS / 2);
+    assertThat(violations).isEmpty();
+  }
+
   private ActorSystem<Void> start(int port, int version, String settings) {
     Config config =
         ConfigFactory.parseMap(
@@ -178,6 +208,7 @@ class RollingUpdateTest {
   }
 
   private Behavior<Put> member(int rank, String node) {
+    starts.incrementAndGet();
     if (running.put(rank, node) != null) {
       violations.add("rank " + rank + " runs twice");
     }

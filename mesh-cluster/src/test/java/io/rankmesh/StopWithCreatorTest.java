@@ -9,11 +9,13 @@ import akka.actor.typed.ActorSystem;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.testing.Waiting;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Worlds that end with the application outside the cluster that has created them. */
 class StopWithCreatorTest {
@@ -41,12 +43,11 @@ class StopWithCreatorTest {
   @Tag("faults")
   @DisplayName(
       "SA-3, SA-19: after a takeover, a world stops with its lost creator, others continue")
-  void aWorldEndsWithItsLostCreatorAfterATakeover() {
-    try (Nodes nodes =
-        new Nodes("mesh.system.subscription-timeout = 25s, mesh.control-plane-nodes = 3")) {
-      ActorSystem<Void> first = nodes.control();
+  void aWorldEndsWithItsLostCreatorAfterATakeover(@TempDir Path stores) {
+    try (Nodes nodes = new Nodes("mesh.system.subscription-timeout = 25s")) {
+      ActorSystem<Void> first = nodes.voter(stores);
       ActorSystem<Void> host = nodes.node(MeshRoles.HOST);
-      Nodes.join(first, nodes.control(), nodes.control(), host);
+      Nodes.join(first, nodes.voter(stores), nodes.voter(stores), host);
       ActorSystem<Void> lost = driver(host, "lost");
       driver(host, "running");
 

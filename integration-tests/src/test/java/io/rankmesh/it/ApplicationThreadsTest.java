@@ -322,7 +322,7 @@ class ApplicationThreadsTest {
         .filter(code -> code.getDeclaringClass() != AsyncCommunicator.class)
         .sorted(comparing(code -> last.indexOf(code.getName())))
         .map(code -> dynamicTest(name(code), () -> check((Method) code, samples)))
-        .onClose(() -> get(mesh.whenTerminated()));
+        .onClose(() -> get(Mesh.get(testMesh.nodes().get(1)).whenTerminated()));
   }
 
   @SuppressWarnings("unchecked")

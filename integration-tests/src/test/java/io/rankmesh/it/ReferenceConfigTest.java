@@ -8,8 +8,10 @@ import akka.serialization.jackson.JacksonObjectMapperProvider;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
+import io.rankmesh.internal.launch.AutoStart;
 import java.io.IOException;
 import java.net.URL;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Compares the default configuration of an application with and without the mesh's jars. */
 class ReferenceConfigTest {
   private static final String REFERENCE = "reference.conf";
+  private static final String EXTENSIONS = "akka.actor.typed.library-extensions";
   private static final String OF_MESH = ".*/mesh-[^/]+(\\.jar!|/target/classes)/[^/]+";
 
   private final Map<Boolean, List<URL>> files =
@@ -34,14 +37,17 @@ class ReferenceConfigTest {
   private final List<URL> ofOthers = files.get(false);
 
   @Test
-  @DisplayName("the mesh's jars change no default of another library")
+  @DisplayName(
+      "the mesh's jars change no default of another library, and only append their extension")
   void changeNoDefault() {
     Map<String, Object> without = settings(ofOthers.stream());
+    Map<String, Object> with = settings(Stream.concat(ofMesh.stream(), ofOthers.stream()));
+    List<Object> extensions = new ArrayList<>((List<?>) without.remove(EXTENSIONS));
+    extensions.add(AutoStart.class.getName());
 
     assertThat(without).containsKey("akka.cluster.roles");
-    assertThat(settings(Stream.concat(ofMesh.stream(), ofOthers.stream())))
-        .containsKey("mesh.protocol")
-        .containsAllEntriesOf(without);
+    assertThat(with).containsKey("mesh.protocol").containsAllEntriesOf(without);
+    assertThat(extensions).hasSameElementsAs((List<?>) with.get(EXTENSIONS));
   }
 
   @Test
@@ -50,7 +56,7 @@ class ReferenceConfigTest {
     assertThat(settings(ofMesh.stream()).keySet())
         .isNotEmpty()
         .filteredOn(path -> ConfigUtil.splitPath(path).stream().noneMatch(this::isOwnName))
-        .isEmpty();
+        .containsExactly(EXTENSIONS);
   }
 
   @ParameterizedTest

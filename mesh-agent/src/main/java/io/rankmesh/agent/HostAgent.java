@@ -63,6 +63,7 @@ import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -102,6 +103,9 @@ public final class HostAgent {
 
   /** Whether procs of a former mesh have yet to exit. */
   private boolean isChangingMesh;
+
+  /** When the hosts must have stopped that were downed before the first poll of this mesh. */
+  private Instant downedHostsStopAt = Instant.MIN;
 
   private HostAgent(
       ActorContext<HostAgentCommand> context,
@@ -279,11 +283,10 @@ public final class HostAgent {
   }
 
   private void onReceived(HostMessage message) {
-    if (message instanceof HostMessage.Announce poll) {
-      lastPoll
-          .map(HostMessage.Announce::executionId)
-          .filter(former -> !former.equals(poll.executionId()))
-          .ifPresent(former -> beginMeshChange(former, poll));
+    if (message instanceof HostMessage.Announce poll
+        && lastPoll.filter(last -> last.executionId().equals(poll.executionId())).isEmpty()) {
+      noteDownedHosts();
+      lastPoll.ifPresent(last -> beginMeshChange(last.executionId(), poll));
     }
     if (message instanceof OfEpoch && isChangingMesh) {
       if (message instanceof HostMessage.Announce) {
@@ -305,6 +308,19 @@ public final class HostAgent {
       observe(command.epoch());
     }
     handle(message);
+  }
+
+  private void noteDownedHosts() {
+    Duration left = setup.lease().timeOfDownedHosts();
+    if (!left.isZero()) {
+      downedHostsStopAt = setup.now().plus(left);
+      context
+          .getLog()
+          .info(
+              "host on {}: services that do not exist yet wait for {} s, because a downed host may still run their ranks",
+              setup.node(),
+              left.toSeconds());
+    }
   }
 
   private void beginMeshChange(String former, HostMessage.Announce poll) {
@@ -435,7 +451,8 @@ public final class HostAgent {
             identity(),
             ProcIncarnations.of(children.mayBeRunning()),
             children.health().poll(),
-            children.services()));
+            children.services(),
+            setup.now().isBefore(downedHostsStopAt)));
   }
 
   private void stopWorld(HostMessage.StopWorld stop) {

@@ -177,7 +177,7 @@ public final class MeshRoute implements AutoCloseable {
   private Route readiness() {
     String detail =
         "control plane: it does not reply, or this node is still joining it; check this node's log,"
-            + " and that a majority of the `mesh system` nodes is running";
+            + " and that the control plane nodes are running";
     return onSuccess(
         Background.completeOnTimeout(ready.get(), false, settings.readyTimeout()),
         isReady ->

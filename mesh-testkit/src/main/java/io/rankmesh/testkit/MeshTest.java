@@ -32,8 +32,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(MeshExtension.class)
 public @interface MeshTest {
   /**
-   * Number of hosts. A world of shape {@code host=2,slot=4} needs 2, as in production. With 2 or
-   * more, each host can {@linkplain TestMesh#leave leave}.
+   * Number of hosts. A world of shape {@code host=2,slot=4} needs 2, as in production. Each host
+   * can {@linkplain TestMesh#leave leave}.
    */
   int hosts() default 1;
 

@@ -6,13 +6,14 @@ import akka.actor.PoisonPill;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
-import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.pattern.Patterns;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.LocalMesh;
 import io.rankmesh.Mesh;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.MeshSetup;
+import io.rankmesh.NodeConfig;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.actor.ActorType;
@@ -21,6 +22,9 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.downing.ClusterState;
+import io.rankmesh.internal.downing.Leases;
+import io.rankmesh.internal.launch.LocalNodes;
 import io.rankmesh.internal.os.Processes;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.ProcAddress;
@@ -34,15 +38,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /**
- * A mesh for tests, with fault injection. The control plane and the hosts run in this JVM. The
- * specification of a world decides where its ranks run: in this JVM, which is fast, or each in its
- * own ({@link WorldSpec#withJvmProcs}), as in production. JUnit tests obtain a mesh through {@link
- * MeshTest}.
+ * A mesh for tests, with fault injection. Its nodes run in this JVM, and form a cluster like that
+ * of an application: each host also has the role {@code mesh-system}. The specification of a world
+ * decides where its ranks run: in this JVM, which is fast, or each in its own ({@link
+ * WorldSpec#withJvmProcs}), as in production. JUnit tests obtain a mesh through {@link MeshTest}.
  *
  * <table>
  *  <caption>Faults</caption> <tr><th>method</th><th>rank in this JVM</th><th>rank with its own JVM</th></tr> <tr><td>{@link #kill}</td> <td>stops the actors, then reports the rank as lost</td> <td>kills the process (SIGKILL)</td></tr> <tr><td>{@link #pause}</td> <td>its actors handle no messages; the mesh still considers it alive</td> <td>suspends the process (SIGSTOP); the mesh loses the rank if it is paused for too long</td></tr> <tr><td>{@link #failNext}</td> <td colspan="2">the next actor on the rank to receive a message throws an exception</td></tr>
@@ -59,13 +65,13 @@ public final class TestMesh implements AutoCloseable {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-  private final LocalMesh local;
+  private final LocalNodes local;
   private final AtomicInteger worlds = new AtomicInteger();
 
   /** For each paused rank, the action that resumes it. */
   private final Map<ProcAddress, Runnable> paused = new ConcurrentHashMap<>();
 
-  private TestMesh(LocalMesh local) {
+  private TestMesh(LocalNodes local) {
     this.local = local;
   }
 
@@ -89,14 +95,17 @@ public final class TestMesh implements AutoCloseable {
         ConfigFactory.parseString(settings)
             .withFallback(ConfigFactory.defaultApplication())
             .withFallback(DEFAULTS);
-    // A single host shares the node of the control plane, because one node starts faster than two.
-    LocalMesh local = LocalMesh.start(hosts > 1 ? 0 : 1, all, types);
+    LocalNodes local =
+        new LocalNodes(all, MeshSetup.withActorTypes(types), UnaryOperator.identity());
     TestMesh started = new TestMesh(local);
     try {
-      for (int i = local.hosts().size(); i < hosts; i++) {
-        local.addHost(ConfigFactory.empty());
+      // A single host shares the node of the test, because one node starts faster than two.
+      if (hosts > 1) {
+        local.add(NodeConfig.withRoles(MeshRoles.CLIENT), 0, ConfigFactory.empty());
       }
-      local.hosts().forEach(started::awaitJoined);
+      do {
+        started.join();
+      } while (started.nodes().size() < hosts);
     } catch (RuntimeException e) {
       started.close();
       throw e;
@@ -105,12 +114,8 @@ public final class TestMesh implements AutoCloseable {
   }
 
   private void awaitJoined(ActorSystem<?> node) {
-    await(
-        node,
-        "join",
-        () ->
-            Cluster.get(node).selfMember().status().equals(MemberStatus.up())
-                && isKnownHost(node.address().toString()));
+    Future<?> up = Mesh.get(node).whenUp();
+    await(node, "join", () -> up.isDone() && isKnownHost(node.address().toString()));
   }
 
   private boolean isKnownHost(String address) {
@@ -137,17 +142,19 @@ public final class TestMesh implements AutoCloseable {
     }
   }
 
-  /** Returns the mesh. Other applications attach to it at {@link Mesh#address()}. */
+  /**
+   * Returns the mesh of {@link #system}. Other applications attach to it at {@link Mesh#address()}.
+   */
   public Mesh mesh() {
-    return local.mesh();
+    return Mesh.get(system());
   }
 
   /**
-   * Returns the ActorSystem that the control plane and the test share. If the mesh was started with
-   * one host, that host runs there too.
+   * Returns the ActorSystem of the oldest running node. A mesh that starts with several hosts has a
+   * further node for this purpose, so that the test's handles outlive the hosts.
    */
   public ActorSystem<?> system() {
-    return local.system();
+    return local.oldest();
   }
 
   /**
@@ -155,7 +162,7 @@ public final class TestMesh implements AutoCloseable {
    * node, as in an application. The list is a copy, so nodes may join and leave in a loop over it.
    */
   public List<ActorSystem<?>> nodes() {
-    return local.hosts();
+    return local.withRole(MeshRoles.HOST);
   }
 
   /** Starts a host on a new node, waits until it can get ranks, and returns its ActorSystem. */
@@ -170,31 +177,36 @@ public final class TestMesh implements AutoCloseable {
    *     akka.cluster.app-version}
    */
   public ActorSystem<?> join(Config settings) {
-    ActorSystem<?> node = local.addHost(settings);
+    ActorSystem<?> node =
+        local.add(NodeConfig.withRoles(MeshRoles.SYSTEM, MeshRoles.HOST), 0, settings);
+    Leases.get(node).shareJvmWithAll();
     awaitJoined(node);
     return node;
   }
 
   /**
    * Runs the CoordinatedShutdown of a node, as SIGTERM does in a deployment. Waits until the node
-   * has terminated and the cluster has removed it.
+   * has terminated and the cluster has removed it. Any node can leave. Its handles end with it, and
+   * all worlds end with the last host.
    *
-   * @throws IllegalArgumentException if the node is {@link #system}, or not one of {@link #nodes}
+   * @throws IllegalArgumentException if the node is neither {@link #system} nor one of {@link
+   *     #nodes}
    */
   public void leave(ActorSystem<?> node) {
-    String address = node.address().toString();
-    if (address.equals(mesh().address())) {
+    if (local.running().stream().noneMatch(own -> own.address().equals(node.address()))) {
       throw new IllegalArgumentException(
-          "node %s cannot leave, because it runs the control plane; use @MeshTest(hosts = 2) or more, and pass one of nodes()"
-              .formatted(address));
-    }
-    if (nodes().stream().noneMatch(host -> host.address().equals(node.address()))) {
-      throw new IllegalArgumentException(
-          "node %s is not a running host of this mesh; pass one of nodes()".formatted(address));
+          "node %s is not a running node of this mesh; pass one of nodes()"
+              .formatted(node.address()));
     }
     CoordinatedShutdown.get(node).runAll(CoordinatedShutdown.jvmExitReason());
     await(node, "terminate", () -> node.whenTerminated().isCompleted());
-    await(node, "leave", () -> !snapshot().nodes().orElseThrow().contains(address));
+    await(
+        node,
+        "leave",
+        () ->
+            local.running().stream()
+                .flatMap(other -> ClusterState.members(Cluster.get(other).state()))
+                .noneMatch(member -> member.address().equals(node.address())));
   }
 
   /**

@@ -149,7 +149,7 @@ public final class TestSystemActor {
     polled
         .expectMessageClass(HostMessage.Announce.class)
         .replyTo()
-        .tell(new HostMessage.Announcement(node, List.of(), Optional.empty(), Map.of()));
+        .tell(new HostMessage.Announcement(node, List.of(), Optional.empty(), Map.of(), false));
     return agent;
   }
 

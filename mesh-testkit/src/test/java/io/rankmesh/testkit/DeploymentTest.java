@@ -14,10 +14,12 @@ import io.rankmesh.ActorMesh;
 import io.rankmesh.Mesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.testing.Documentation;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.Tally.Add;
 import io.rankmesh.testkit.Tally.Params;
+import io.rankmesh.topology.WorldId;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -97,13 +99,26 @@ class DeploymentTest {
     assertThat(task).isDone();
     assertThatIllegalArgumentException()
         .isThrownBy(() -> mesh.leave(node))
-        .withMessageContaining("is not a running host");
+        .withMessageContaining("is not a running node");
   }
 
   @Test
-  void theNodeOfTheControlPlaneCannotLeave(TestMesh mesh) {
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> mesh.leave(mesh.system()))
-        .withMessageContaining("runs the control plane");
+  void theFirstNodeCanLeaveAndThenTheLast() {
+    try (TestMesh own = TestMesh.start()) {
+      WorldId kept = own.world(WorldSpec.named("kept").withShape("slot=1").withRespawn()).id();
+      ActorSystem<?> second = own.join();
+
+      own.leave(own.system());
+
+      assertThat(own.system()).isSameAs(second);
+      assertThat(get(own.mesh().world(kept)).procs())
+          .singleElement()
+          .matches(proc -> proc.node().equals(own.mesh().address()));
+
+      own.leave(second);
+      own.join();
+
+      assertThat(get(own.mesh().snapshot(SnapshotFilter.all())).worlds()).isEmpty();
+    }
   }
 }

@@ -81,7 +81,7 @@ class HostPollingTest {
         .replyTo()
         .tell(
             new HostMessage.Announcement(
-                idle.host(), List.of(unwanted), Optional.empty(), Map.of()));
+                idle.host(), List.of(unwanted), Optional.empty(), Map.of(), false));
 
     assertThat(agent.expectMessageClass(HostMessage.TerminateProcs.class).procs())
         .isEqualTo(unwanted);
@@ -111,7 +111,8 @@ class HostPollingTest {
 
     poll()
         .replyTo()
-        .tell(new HostMessage.Announcement(host, List.of(), Optional.of("no fork"), Map.of()));
+        .tell(
+            new HostMessage.Announcement(host, List.of(), Optional.of("no fork"), Map.of(), false));
 
     assertThat(plane.snapshot().idleHosts()).containsExactly("h");
   }

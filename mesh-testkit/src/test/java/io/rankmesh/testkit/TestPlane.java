@@ -144,7 +144,8 @@ final class TestPlane {
         new HostNode(node, life(incarnation()), dedicated, addressOf(agent.ref())),
         List.of(),
         Optional.empty(),
-        Map.of());
+        Map.of(),
+        false);
   }
 
   private ProcAddress addressOf(ActorRef<?> agent) {

@@ -48,7 +48,7 @@ class ControlPlaneStoreIT {
           .containsExactly(
               "mesh system: store: "
                   + file.resolve("rankmesh")
-                  + " can't be created; choose a directory with --store, or keep the state in"
+                  + " can't be created; choose a directory with --store, or keep a sole node's state in"
                   + " memory with --store off");
     }
   }

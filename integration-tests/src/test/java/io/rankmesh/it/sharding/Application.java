@@ -83,14 +83,14 @@ abstract class Application {
   /** Begins the joins or the leave that lead to this number of nodes. */
   void scaleTo(int size) {
     while (nodes.size() < size) {
-      start(nodes.isEmpty() ? List.of("mesh-system", "mesh-host") : List.of("mesh-host"));
+      start();
     }
     nodes.stream().skip(size).forEach(ActorSystem::terminate);
   }
 
-  private void start(List<String> roles) {
+  private void start() {
     Config config =
-        ConfigFactory.parseMap(Map.of("akka.cluster.roles", roles, "database-url", Database.URL))
+        ConfigFactory.parseMap(Map.of("database-url", Database.URL))
             .withFallback(ConfigFactory.parseResources("stored-writes.conf"))
             .withFallback(ConfigFactory.defaultApplication());
     ActorSystem<Void> node =

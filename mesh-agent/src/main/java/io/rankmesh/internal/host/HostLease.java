@@ -26,6 +26,11 @@ public interface HostLease {
    */
   default void setHasRanks(boolean hasRanks) {}
 
+  /** Returns how much longer the hosts that this node has seen downed may run local procs. */
+  default Duration timeOfDownedHosts() {
+    return Duration.ZERO;
+  }
+
   /** Reports that all ranks of the host have stopped, and that it will start no more. */
   default void release() {}
 }

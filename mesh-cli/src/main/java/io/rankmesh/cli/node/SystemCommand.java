@@ -12,6 +12,7 @@ import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.HttpOptions;
 import io.rankmesh.cli.options.NodeOptions;
 import io.rankmesh.cli.output.StandardStream;
+import io.rankmesh.internal.settings.DowningProviders;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -50,7 +51,7 @@ public final class SystemCommand extends NodeCommand {
       names = "--nodes",
       paramLabel = "N",
       description = {
-        "Odd number of control plane nodes. A new mesh needs all of them, and then a majority. Only"
+        "Odd number of control plane nodes of a standalone mesh. A new mesh needs all of them, and then a majority. Only"
             + " `mesh restore` can change the number."
             + " Default: 3 with --discover, the number of seeds if this node is one of them, else 1."
       },
@@ -62,9 +63,9 @@ public final class SystemCommand extends NodeCommand {
       paramLabel = "DIR",
       description = {
         "Directory that keeps the mesh's state across restarts, or off to keep it in"
-            + " memory. Nodes can't share a directory.",
+            + " memory. Each of several nodes needs a directory of its own.",
         "Default: ~/.local/state/rankmesh/HOST_PORT (respects XDG_STATE_HOME), or off with"
-            + " --port 0."
+            + " --port 0 and in an application's cluster."
       })
   private Optional<String> store = Optional.empty();
 
@@ -103,7 +104,7 @@ public final class SystemCommand extends NodeCommand {
 
   private static String directory(Config config) {
     int port = config.getInt(NodeOptions.PORT);
-    if (port == 0) {
+    if (port == 0 || !DowningProviders.isOfMesh(config)) {
       return OFF;
     }
     try {
@@ -113,7 +114,7 @@ public final class SystemCommand extends NodeCommand {
       throw new MeshException(
           "store: "
               + e.getMessage()
-              + "; choose a directory with --store, or keep the state in memory with --store off");
+              + "; choose a directory with --store, or keep a sole node's state in memory with --store off");
     }
   }
 }

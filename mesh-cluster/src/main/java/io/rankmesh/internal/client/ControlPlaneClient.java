@@ -538,7 +538,7 @@ public final class ControlPlaneClient {
         + " (sent at "
         + LocalTime.ofInstant(since, ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS)
         + "); is a node with role mesh-system running? If it was just lost, retry after"
-        + " another one has taken over. Its log shows whether it is waiting for a majority"
+        + " another one has taken over. Its log shows whether it is waiting for other nodes"
         + " or for its disk";
   }
 }

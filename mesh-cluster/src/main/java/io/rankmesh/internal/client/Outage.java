@@ -85,7 +85,7 @@ final class Outage {
       LOG.warn(
           "system: the control plane does not respond, so the state of the ranks is unknown; this"
               + " client waits for up to {} s (mesh.tolerated-outage), and a new request"
-              + " for {} s. Check that a majority of the `mesh system` nodes is running",
+              + " for {} s. Check that the control plane nodes are running, and see their logs",
           toleratedOutage.toSeconds(),
           requestTimeout.toSeconds());
     }

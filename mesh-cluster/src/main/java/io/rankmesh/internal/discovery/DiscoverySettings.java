@@ -3,7 +3,7 @@ package io.rankmesh.internal.discovery;
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import io.rankmesh.NodeConfig;
-import io.rankmesh.internal.downing.MeshDowning;
+import io.rankmesh.internal.settings.DowningProviders;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.settings.ToleratedSilence;
 import java.time.Duration;
@@ -28,7 +28,6 @@ public record DiscoverySettings(
   public static final String SEEDS = "akka.cluster.seed-nodes";
   public static final String NODES = "mesh.control-plane-nodes";
 
-  private static final String DOWNING = "akka.cluster.downing-provider-class";
   public static final String HOSTNAME = "akka.remote.artery.canonical.hostname";
   private static final String PORT = "akka.remote.artery.canonical.port";
   private static final int MOST_NODES = 99;
@@ -54,11 +53,11 @@ public record DiscoverySettings(
   /**
    * Returns the number of control plane nodes of the complete mesh.
    *
-   * @throws IllegalArgumentException if it is even or out of range
+   * @throws IllegalArgumentException if it is out of range, or even in a standalone mesh
    */
   public static int nodes(Config config) {
     int nodes = Settings.at(config, "mesh").integer("control-plane-nodes", 1, MOST_NODES);
-    if (nodes % 2 == 0) {
+    if (nodes % 2 == 0 && isStandalone(config)) {
       throw new IllegalArgumentException(
           ("%s: %d is even, and tolerates no more faults than %d; use %3$d or %d control plane nodes."
                   + " Their number is --nodes or this setting, and by default that of the seeds")
@@ -106,18 +105,14 @@ public record DiscoverySettings(
     return config.getString(HOSTNAME) + ":" + config.getInt(PORT);
   }
 
-  /** Returns whether the mesh decides which nodes to remove, as it does in its own programs. */
-  public static boolean hasOwnDowning(Config config) {
-    return config.getString(DOWNING).equals(MeshDowning.class.getName());
-  }
-
   /**
    * Returns whether the node belongs to a standalone mesh. An application's cluster has another
    * downing provider, or another system name.
    */
   public static boolean isStandalone(Config config) {
-    if (config.hasPath(DOWNING) && !config.getString(DOWNING).isEmpty()) {
-      return hasOwnDowning(config);
+    if (config.hasPath(DowningProviders.PATH)
+        && !config.getString(DowningProviders.PATH).isEmpty()) {
+      return DowningProviders.isOfMesh(config);
     }
     return !config.hasPath(SEEDS)
         || config.getStringList(SEEDS).stream()

@@ -219,12 +219,12 @@ final class LeaseAgent {
    * state anyway.
    */
   private Behavior<Command> onClusterChanged(ClusterChanged changed) {
-    if (changed.event instanceof ClusterEvent.MemberRemoved removed) {
+    if (changed.event instanceof ClusterEvent.MemberDowned downed) {
+      onDowned(downed.member());
+    } else if (changed.event instanceof ClusterEvent.MemberRemoved removed) {
       margin.removed(ClusterView.name(removed.member()), AwakeClock.nanos());
-      if (!removed.previousStatus().equals(MemberStatus.exiting())
-          && ClusterView.isControlPlane(removed.member())
-          && removed.member().isOlderThan(cluster.selfMember())) {
-        margin.predecessorDowned(AwakeClock.nanos());
+      if (!removed.previousStatus().equals(MemberStatus.exiting())) {
+        onDowned(removed.member());
       }
     }
     Object event = isExiting ? cluster.state() : changed.event;
@@ -237,6 +237,15 @@ final class LeaseAgent {
       ask(); // a new host need not wait for the next round
     }
     return publish();
+  }
+
+  private void onDowned(Member member) {
+    if (member.hasRole(MeshRoles.HOST)) {
+      margin.hostDowned(AwakeClock.nanos());
+    }
+    if (ClusterView.isControlPlane(member) && member.isOlderThan(cluster.selfMember())) {
+      margin.predecessorDowned(AwakeClock.nanos());
+    }
   }
 
   /**

@@ -2,6 +2,7 @@ package io.rankmesh.internal.downing;
 
 import com.typesafe.config.Config;
 import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.settings.DowningProviders;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.store.core.Voters;
 import java.time.Duration;
@@ -9,7 +10,7 @@ import java.time.Duration;
 /**
  * The settings of leases, derived from the cluster settings.
  *
- * @param duration how long a renewal lasts: as long as the cluster tolerates a silent node
+ * @param duration how long a renewal lasts: as long as a silent node may stay a member
  * @param outage how long hosts may extend each other's leases without the control plane
  * @param majority how many control plane nodes must grant a lease, regardless of how many are
  *     members; those that have left may create another cluster
@@ -17,6 +18,9 @@ import java.time.Duration;
 public record LeaseSettings(Duration duration, Duration outage, int majority) {
   private static final int RENEWALS = 10;
   private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(1);
+
+  /** Covers the periodic tasks with which Akka detects, downs and removes a node. */
+  private static final Duration REMOVAL_TIME = Duration.ofSeconds(6);
 
   /**
    * Reads the settings.
@@ -26,11 +30,25 @@ public record LeaseSettings(Duration duration, Duration outage, int majority) {
   public static LeaseSettings from(Config config) {
     boolean isControlPlane = config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM);
     return new LeaseSettings(
-        config
-            .getDuration("akka.cluster.failure-detector.acceptable-heartbeat-pause")
-            .plus(config.getDuration("akka.cluster.split-brain-resolver.stable-after")),
+        duration(config),
         Settings.at(config, "mesh").positiveDuration("tolerated-outage"),
         isControlPlane ? Voters.majority(config.getInt("mesh.control-plane-nodes")) : 1);
+  }
+
+  /**
+   * Akka's resolver may keep a side that can't renew its leases until the other side is removed, so
+   * a lease must outlast that. The resolver decides after {@code stable-after}, or up to three
+   * quarters of it later if further nodes fall silent.
+   */
+  private static Duration duration(Config config) {
+    Duration stableAfter = config.getDuration("akka.cluster.split-brain-resolver.stable-after");
+    Duration silence =
+        config
+            .getDuration("akka.cluster.failure-detector.acceptable-heartbeat-pause")
+            .plus(stableAfter);
+    return DowningProviders.isOfMesh(config)
+        ? silence
+        : silence.plus(stableAfter.multipliedBy(3).dividedBy(4)).plus(REMOVAL_TIME);
   }
 
   /**

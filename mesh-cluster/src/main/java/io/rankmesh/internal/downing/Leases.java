@@ -41,6 +41,7 @@ public final class Leases implements Extension, HostLease {
   private volatile Set<ClusterNode> awaited = Set.of();
 
   private volatile boolean isServing = true;
+  private volatile boolean sharesJvmWithAll;
 
   /**
    * The instance that decides whether this host's lease never expires: this one, or the one passed
@@ -115,6 +116,14 @@ public final class Leases implements Extension, HostLease {
     grantor = controlPlaneNode;
   }
 
+  /**
+   * Makes this host's lease last until it sees itself downed. That is safe if all nodes of its
+   * cluster run in this JVM, because they pause together.
+   */
+  public void shareJvmWithAll() {
+    sharesJvmWithAll = true;
+  }
+
   @Override
   public Duration remaining() {
     return grantor.isUnlimitedFor(self)
@@ -124,8 +133,8 @@ public final class Leases implements Extension, HostLease {
 
   private boolean isUnlimitedFor(String host) {
     State now = state;
-    return now.isUnlimited
-        && (host.equals(self) || (now.members.contains(host) && !cluster.isTerminated()));
+    boolean isMember = now.members.contains(host) && !cluster.isTerminated();
+    return now.isUnlimited ? isMember || host.equals(self) : isMember && sharesJvmWithAll;
   }
 
   @Override
@@ -166,6 +175,11 @@ public final class Leases implements Extension, HostLease {
    */
   public Optional<Duration> timeOfLocalProcs(ClusterNode host) {
     return margin.left(ClusterView.name(host), AwakeClock.nanos());
+  }
+
+  @Override
+  public Duration timeOfDownedHosts() {
+    return margin.untilHostsStopped(AwakeClock.nanos());
   }
 
   /** Completes when the split brain resolver must have stopped each downed control plane node. */

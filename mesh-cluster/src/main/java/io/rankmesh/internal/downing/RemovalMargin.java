@@ -18,6 +18,7 @@ final class RemovalMargin {
   private final Duration leaseExpiry;
   private final long startedNs;
   private long takeoverNs;
+  private long hostsStoppedNs;
   private final Map<String, Long> confirmedNs = new HashMap<>();
   private final Map<String, Long> removedNs = new HashMap<>();
 
@@ -30,6 +31,7 @@ final class RemovalMargin {
     this.leaseExpiry = leaseExpiry;
     this.startedNs = nowNs;
     this.takeoverNs = nowNs;
+    this.hostsStoppedNs = nowNs;
   }
 
   /** Records that this node has confirmed the lease of a host. */
@@ -48,9 +50,21 @@ final class RemovalMargin {
     removedNs.putIfAbsent(node, nowNs);
   }
 
-  /** Records the removal of a node that may run the control plane, and has not left in order. */
+  /** Records that a node that may run the control plane is downed. */
   synchronized void predecessorDowned(long nowNs) {
     takeoverNs = nowNs + margin.toNanos();
+  }
+
+  /** Records that a host is downed. Another node may just have renewed its lease. */
+  synchronized void hostDowned(long nowNs) {
+    if (!margin.isZero()) {
+      hostsStoppedNs = nowNs + Math.max(margin.toNanos(), leaseExpiry.toNanos());
+    }
+  }
+
+  /** Returns how much longer any downed host may run local procs. */
+  synchronized Duration untilHostsStopped(long nowNs) {
+    return Duration.ofNanos(Math.max(0, hostsStoppedNs - nowNs));
   }
 
   /** Returns how much longer a control plane may run on a downed node. */

@@ -12,6 +12,7 @@ import io.rankmesh.internal.discovery.FormerCluster;
 import io.rankmesh.internal.discovery.JoinReporter;
 import io.rankmesh.internal.discovery.SeedJoiner;
 import io.rankmesh.internal.downing.MeshDowning;
+import io.rankmesh.internal.settings.DowningProviders;
 import io.rankmesh.internal.store.StoreDirectory;
 import io.rankmesh.internal.store.StoreSettings;
 import java.io.IOException;
@@ -50,6 +51,11 @@ public final class ClusterEntry {
     boolean isControlPlane = config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM);
     this.config = config;
     this.settings = DiscoverySettings.from(config);
+    if (settings.source().isPresent() && !DowningProviders.isOfMesh(config)) {
+      throw new IllegalArgumentException(
+          "mesh.discovery.source finds only a standalone mesh; remove akka.cluster.downing-provider-class,"
+              + " or join an application's cluster with --seed");
+    }
 
     Optional<Path> store = StoreSettings.from(config).directory().filter(path -> isControlPlane);
     this.file = store.map(LastMembers::in);

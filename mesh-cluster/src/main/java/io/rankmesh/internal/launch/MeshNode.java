@@ -179,9 +179,9 @@ public final class MeshNode implements Extension {
 
   /** Returns the directory in which a control plane node persists its state. */
   private static Optional<Path> store(ActorSystem<?> system, Member self) {
-    return self.hasRole(MeshRoles.SYSTEM)
-        ? StoreSettings.from(system.settings().config()).directory()
-        : Optional.empty();
+    return StoreSettings.from(system.settings().config())
+        .directory()
+        .filter(any -> self.hasRole(MeshRoles.SYSTEM));
   }
 
   private static ActorRef<CodeAgent.Command> startCodeAgent(

@@ -7,6 +7,7 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.downing.ClusterState;
+import io.rankmesh.internal.settings.DowningProviders;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The nodes of the control plane, as this node sees them. Warns of an abnormal wait for their
- * majority, and logs its end.
+ * quorum, and logs its end.
  */
 public final class ControlPlaneMembers {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneMembers.class);
@@ -35,7 +36,11 @@ public final class ControlPlaneMembers {
   private static final String NO_MAJORITY =
       "waiting until a majority of the control plane nodes is up and can write to disk";
 
+  private static final Set<MemberStatus> JOINING =
+      Set.of(MemberStatus.joining(), MemberStatus.weaklyUp());
+
   private final Cluster cluster;
+  private final boolean isStandalone;
   private final Duration interval;
 
   private final CompletableFuture<Done> caughtUp = new CompletableFuture<>();
@@ -43,19 +48,31 @@ public final class ControlPlaneMembers {
 
   public ControlPlaneMembers(ActorSystem<?> system, Duration interval) {
     this.cluster = Cluster.get(system);
+    this.isStandalone = DowningProviders.isOfMesh(system.settings().config());
     this.interval = interval;
   }
 
   /**
-   * Returns the control plane nodes that are past Joining and WeaklyUp. Only they may replicate the
-   * store.
+   * Returns the control plane nodes that replicate the store; none once this node is downed or
+   * removed. Another node that is down counts until its removal, which all remaining members agree
+   * on.
    */
   public List<ClusterNode> admitted() {
-    Set<MemberStatus> joining = Set.of(MemberStatus.joining(), MemberStatus.weaklyUp());
-    return controlPlane()
-        .filter(it -> !joining.contains(it.status()))
-        .map(ClusterState::node)
-        .toList();
+    List<ClusterNode> nodes =
+        controlPlane().filter(this::isReplica).map(ClusterState::node).toList();
+    // Check this last, because a node that terminates sees the others removed one by one.
+    return cluster.isTerminated() || cluster.selfMember().status().equals(MemberStatus.down())
+        ? List.of()
+        : nodes;
+  }
+
+  /**
+   * An exiting node may stop at any moment. It can still help a majority, but would hold up a
+   * change that needs all nodes.
+   */
+  private boolean isReplica(Member member) {
+    return !JOINING.contains(member.status())
+        && (isStandalone || !member.status().equals(MemberStatus.exiting()));
   }
 
   /** Notes that this node has received the state of the mesh since it was started. */
@@ -80,7 +97,7 @@ public final class ControlPlaneMembers {
   }
 
   /**
-   * Logs that a write to the store is still waiting for a majority of the control plane nodes. A
+   * Logs that a write to the store is still waiting for a quorum of the control plane nodes. A
    * short wait is not logged, because it is normal on a busy node and on one that is shutting down.
    *
    * @param waited time since the first attempt of the same write
@@ -90,8 +107,7 @@ public final class ControlPlaneMembers {
     boolean isNormal =
         obstacle.isEmpty() && controlPlane().noneMatch(cluster.state().getUnreachable()::contains);
     if (waited.compareTo(isNormal ? interval.multipliedBy(PATIENCE) : interval) < 0
-        || cluster.isTerminated()
-        || cluster.selfMember().status().equals(MemberStatus.down())
+        || !admitted().contains(self())
         || logged.equals(obstacle.orElse(NO_MAJORITY))) {
       return;
     }
@@ -103,11 +119,11 @@ public final class ControlPlaneMembers {
         ClusterState.unreachable(cluster.state()));
   }
 
-  /** Records that no write is waiting for a majority. */
+  /** Records that no write is waiting. */
   public void reached() {
     if (!logged.isEmpty()) {
       logged = "";
-      PROGRESS.info("system: no longer waiting for a majority of the control plane nodes");
+      PROGRESS.info("system: no longer waiting for the control plane nodes");
     }
   }
 

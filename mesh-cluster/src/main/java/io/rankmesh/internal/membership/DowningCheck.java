@@ -3,6 +3,7 @@ package io.rankmesh.internal.membership;
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.settings.DowningProviders;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -12,7 +13,6 @@ import org.slf4j.LoggerFactory;
 public final class DowningCheck {
   private static final Logger LOG = LoggerFactory.getLogger(DowningCheck.class);
 
-  private static final String PROVIDER = "akka.cluster.downing-provider-class";
   private static final String SHUTDOWN = "akka.cluster.run-coordinated-shutdown-when-down";
 
   private DowningCheck() {}
@@ -24,9 +24,9 @@ public final class DowningCheck {
   /** Returns the problems, each with its remedy. */
   static List<String> complaints(Config config) {
     List<String> complaints = new ArrayList<>();
-    if (config.getString(PROVIDER).isEmpty()) {
+    if (config.getString(DowningProviders.PATH).isEmpty()) {
       complaints.add(
-          PROVIDER
+          DowningProviders.PATH
               + " is empty: the ranks and the control plane of a lost node are not replaced until"
               + " you run `mesh down`. Enable Akka's split brain resolver on every node");
     }

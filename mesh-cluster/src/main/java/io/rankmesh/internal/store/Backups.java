@@ -104,7 +104,7 @@ public final class Backups {
   }
 
   private Map<String, byte[]> files(String mesh, Epoch epoch, int nodes, List<WorldRecord> worlds) {
-    StoreId store = new StoreId(ThreadLocalRandom.current().nextLong(), true);
+    StoreId store = new StoreId(ThreadLocalRandom.current().nextLong());
     Map<String, byte[]> values = new TreeMap<>();
     for (StoredData data : Replica.firstStore(mesh, epoch, store, nodes, worlds)) {
       values.put(DiskStore.fileOf(data), SerializationExtension.get(system).serialize(data).get());

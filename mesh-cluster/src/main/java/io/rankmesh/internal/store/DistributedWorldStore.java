@@ -1,19 +1,24 @@
 package io.rankmesh.internal.store;
 
 import akka.Done;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.MeshException;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.controlplane.WorldStore;
 import io.rankmesh.internal.downing.Leases;
+import io.rankmesh.internal.host.ShutdownTimes;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
 import io.rankmesh.internal.protocol.StoredData;
 import io.rankmesh.internal.protocol.StoredData.Bucket;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.store.core.Replica;
+import io.rankmesh.internal.store.core.Voters;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.Epoch;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +70,7 @@ public final class DistributedWorldStore implements WorldStore {
         directory
             .map(files -> DiskStore.load(system, files.path(), files.values()))
             .orElse(List.of());
-    Optional<String> refusal = Replica.refusal(stored, settings.nodes());
+    Optional<String> refusal = Replica.refusal(stored, settings.voters());
     if (refusal.isPresent()) {
       throw new MeshException(
           "store %s %s".formatted(directory.orElseThrow().path(), refusal.get()));
@@ -74,6 +79,21 @@ public final class DistributedWorldStore implements WorldStore {
     var setup = new ReplicaActor.Setup(settings, members, listener, directory, stored);
     this.replica =
         system.systemActorOf(ReplicaActor.create(setup), ReplicaActor.NAME, ReplicaActor.PROPS);
+    if (settings.voters() == Voters.NONE) {
+      flushBeforeLeaving();
+    }
+  }
+
+  /** Lets a node that has only just joined catch up, because it may be the only one to stay. */
+  private void flushBeforeLeaving() {
+    Duration wait = ShutdownTimes.of(system).overtime();
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
+            ReplicaActor.NAME,
+            () ->
+                Background.completeOnTimeout(
+                    ask(ReplicaActor.Flush::new), Done.getInstance(), wait));
   }
 
   @Override
@@ -91,7 +111,7 @@ public final class DistributedWorldStore implements WorldStore {
   }
 
   /**
-   * Tells all control plane nodes that the mesh has stopped. Completes when a majority has stored
+   * Tells all control plane nodes that the mesh has stopped. Completes when a quorum has stored
    * that.
    */
   public CompletableFuture<Void> stopMesh() {

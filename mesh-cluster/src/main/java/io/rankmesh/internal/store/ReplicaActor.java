@@ -1,5 +1,6 @@
 package io.rankmesh.internal.store;
 
+import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
@@ -55,6 +56,7 @@ final class ReplicaActor implements Replica.Context {
   private final Replica replica;
   private Optional<Leader> leader = Optional.empty();
   private CompletableFuture<?> lastReply = CompletableFuture.completedFuture(null);
+  private Optional<Flush> flush = Optional.empty();
   private long waitingSinceNanos;
 
   sealed interface Command {}
@@ -64,13 +66,16 @@ final class ReplicaActor implements Replica.Context {
   record TakeOver(CompletableFuture<StoredState> reply) implements Command {}
 
   /**
-   * Asks to store world records on a majority of the control plane nodes. Fails with {@link
+   * Asks to store world records on a quorum of the control plane nodes. Fails with {@link
    * Superseded} if that epoch is outdated.
    */
   record Save(Epoch epoch, List<WorldRecord> worlds, Instant expired, CompletableFuture<Void> reply)
       implements Command {}
 
   record StopMesh(CompletableFuture<Void> reply) implements Command {}
+
+  /** Asks for a reply as soon as a leader on this node has nothing left to replicate. */
+  record Flush(CompletableFuture<Done> reply) implements Command {}
 
   private record Tick() implements Command {}
 
@@ -98,8 +103,7 @@ final class ReplicaActor implements Replica.Context {
                 context.spawn(DiskStore.create(files, settings.warningInterval()), "disk", PROPS));
     this.place = setup.directory.map(files -> files.path().toString()).orElse("in memory");
     this.transport = LinkTransport.get(context.getSystem());
-    var own = new Replica.Settings(settings.nodes(), disk.isPresent(), settings.admitsStandbys());
-    this.replica = new Replica(members.self(), setup.stored, own, this);
+    this.replica = new Replica(members.self(), setup.stored, settings.voters(), this);
     timers.startTimerWithFixedDelay(new Tick(), settings.retryInterval());
   }
 
@@ -126,6 +130,7 @@ final class ReplicaActor implements Replica.Context {
             .onMessage(TakeOver.class, takeOver -> same(() -> onTakeOver(takeOver)))
             .onMessage(Save.class, save -> same(() -> onSave(save)))
             .onMessage(StopMesh.class, stop -> same(() -> write(Leader::stopMesh, stop.reply())))
+            .onMessage(Flush.class, request -> same(() -> onFlush(request)))
             .onMessage(Tick.class, tick -> same(this::onTick))
             .build();
     return Behaviors.supervise(running).onFailure(SupervisorStrategy.resume());
@@ -171,8 +176,16 @@ final class ReplicaActor implements Replica.Context {
             });
   }
 
+  private void onFlush(Flush request) {
+    flush = Optional.of(request);
+    onTick();
+  }
+
   private void onTick() {
     replica.onTick();
+    if (leader.filter(Leader::isWaiting).isEmpty()) {
+      flush.ifPresent(request -> request.reply().complete(Done.getInstance()));
+    }
     if (!lastReply.isDone()) {
       members.missed(AwakeClock.since(waitingSinceNanos), leader.flatMap(Leader::obstacle));
     }
@@ -222,11 +235,6 @@ final class ReplicaActor implements Replica.Context {
   @Override
   public void log(String text) {
     (disk.isPresent() ? PROGRESS : LOG).info("store: {}", text);
-  }
-
-  @Override
-  public void warn(String text) {
-    LOG.warn("store {}: {}", place, text);
   }
 
   @Override

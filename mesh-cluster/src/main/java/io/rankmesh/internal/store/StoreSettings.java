@@ -1,8 +1,11 @@
 package io.rankmesh.internal.store;
 
 import com.typesafe.config.Config;
+import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.DiscoverySettings;
+import io.rankmesh.internal.settings.DowningProviders;
 import io.rankmesh.internal.settings.Settings;
+import io.rankmesh.internal.store.core.Voters;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -12,20 +15,19 @@ import java.util.Optional;
  *
  * @param directory where this node stores its data on the disk; empty if only in memory
  * @param retryInterval interval at which unanswered requests to other nodes are repeated
- * @param warningInterval time before the warning that there is no majority
+ * @param warningInterval time before the warning that a change is waiting
  * @param endedKept how long the record of a stopped world is kept
- * @param nodes the number of control plane nodes
- * @param admitsStandbys whether the cluster may have more than {@code nodes} control plane nodes,
- *     as an application's cluster has during a rolling update
+ * @param voters the number of control plane nodes of a standalone mesh; {@link Voters#NONE} in an
+ *     application's cluster
  */
 public record StoreSettings(
     Optional<Path> directory,
     Duration retryInterval,
     Duration warningInterval,
     Duration endedKept,
-    int nodes,
-    boolean admitsStandbys) {
+    int voters) {
 
+  private static final String DIRECTORY = "mesh.store.directory";
   private static final String OFF = "off";
 
   /** Returns the subdirectory of a store in which the worlds' jars are kept. */
@@ -46,7 +48,49 @@ public record StoreSettings(
         in.positiveDuration("advanced.retry-interval"),
         in.positiveDuration("advanced.warning-interval"),
         in.positiveDuration("advanced.tombstone-retention"),
-        DiscoverySettings.nodes(root),
-        !DiscoverySettings.hasOwnDowning(root));
+        voters(root, !directory.equals(OFF)));
+  }
+
+  private static int voters(Config root, boolean hasDirectory) {
+    if (!DowningProviders.isOfMesh(root)) {
+      checkApplication(root, hasDirectory);
+      return Voters.NONE;
+    }
+    int nodes = DiscoverySettings.nodes(root);
+    if (nodes > 1
+        && !hasDirectory
+        && root.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM)) {
+      throw invalid(
+          root,
+          DIRECTORY,
+          "each of several control plane nodes must keep its vote across a restart; give it a"
+              + " directory, with this setting or --store");
+    }
+    return nodes;
+  }
+
+  private static void checkApplication(Config root, boolean hasDirectory) {
+    String rule =
+        "only for a standalone mesh. In an application's cluster, which has its own downing provider,"
+            + " all members with the role mesh-system keep the state in memory. Remove the setting";
+    if (hasDirectory) {
+      throw invalid(
+          root,
+          DIRECTORY,
+          rule + "; if worlds must outlive all nodes, attach to a standalone mesh");
+    }
+    if (root.getInt(DiscoverySettings.NODES) != 1) {
+      throw invalid(root, DiscoverySettings.NODES, rule);
+    }
+  }
+
+  private static IllegalArgumentException invalid(Config root, String path, String causeAndRemedy) {
+    return new IllegalArgumentException(
+        "%s = %s (%s): %s"
+            .formatted(
+                path,
+                root.getAnyRef(path),
+                root.getValue(path).origin().description(),
+                causeAndRemedy));
   }
 }

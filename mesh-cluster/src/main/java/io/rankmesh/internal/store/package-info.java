@@ -1,7 +1,4 @@
-/**
- * Stores the state of the control plane on a majority of its nodes, in memory and optionally on
- * disk.
- */
+/** Stores the state of the control plane on its nodes, in memory and optionally on disk. */
 @InternalApi
 package io.rankmesh.internal.store;
 

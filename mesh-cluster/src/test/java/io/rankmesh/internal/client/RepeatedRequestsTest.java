@@ -306,7 +306,7 @@ class RepeatedRequestsTest {
         .hasMessageMatching(
             "system: the control plane did not reply to the snapshot request within 200 ms \\(sent at [0-9:]{5,8}\\);"
                 + " is a node with role mesh-system running\\? If it was just lost, retry after"
-                + " another one has taken over. Its log shows whether it is waiting for a majority or for its disk");
+                + " another one has taken over. Its log shows whether it is waiting for other nodes or for its disk");
     hasty.shutdownTestKit();
   }
 

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Gives the tests of other packages the {@link DowningStrategy}, the {@link LeaseExpiry} and the
- * {@link LeaseLedger} of one node.
+ * Gives the tests of other packages the {@link DowningStrategy}, the {@link LeaseExpiry}, the
+ * {@link RemovalMargin} and the {@link LeaseLedger} of one node.
  */
 public final class DowningAdapter {
   private static final Verdict IDLE = new Verdict(Set.of(), false, Set.of(), false);
@@ -22,6 +22,7 @@ public final class DowningAdapter {
   private final DowningStrategy strategy;
   private final LeaseExpiry lease;
   private final LeaseLedger ledger;
+  private final RemovalMargin margin;
   private final Set<String> notDown = new HashSet<>();
   private final Set<String> exiting = new HashSet<>();
   private Members members = new Members(List.of());
@@ -39,6 +40,7 @@ public final class DowningAdapter {
 
   public DowningAdapter(String self, Duration stableAfter, LeaseSettings settings, long nowNs) {
     this.self = self;
+    this.margin = new RemovalMargin(stableAfter, settings.expiry(), nowNs);
     this.ledger = new LeaseLedger(self);
     this.strategy = new DowningStrategy(self, stableAfter, settings);
     this.lease = new LeaseExpiry(self, settings, nowNs);
@@ -130,5 +132,13 @@ public final class DowningAdapter {
 
   public boolean needsHosts(long nowNs) {
     return lease.needsHosts(nowNs);
+  }
+
+  public void hostDowned(long nowNs) {
+    margin.hostDowned(nowNs);
+  }
+
+  public boolean awaitsDownedHosts(long nowNs) {
+    return !margin.untilHostsStopped(nowNs).isZero();
   }
 }

@@ -17,6 +17,7 @@ class LeaseSettingsTest {
     String config =
         """
         akka.cluster.roles = [%s]
+        akka.cluster.downing-provider-class = io.rankmesh.internal.downing.MeshDowning
         akka.cluster.failure-detector.acceptable-heartbeat-pause = 3s
         akka.cluster.split-brain-resolver.stable-after = 7s
         mesh.tolerated-outage = 600s
@@ -33,5 +34,11 @@ class LeaseSettingsTest {
   void aFormerClusterMayExtendLeases() {
     assertThat(Clusters.LEASES.afterLoss(true)).hasSeconds(11);
     assertThat(Clusters.LEASES.afterLoss(false)).hasSeconds(611);
+  }
+
+  @Test
+  @DisplayName("SA-30: in an application, a lease outlasts the latest decision of Akka's resolver")
+  void outlastsTheResolver() {
+    assertThat(LeaseSettings.from(ConfigFactory.defaultReference()).duration()).hasSeconds(44);
   }
 }

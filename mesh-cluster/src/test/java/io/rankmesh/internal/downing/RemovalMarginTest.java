@@ -50,4 +50,13 @@ class RemovalMarginTest {
   void withoutAResolverNothingIsKnown() {
     assertThat(new RemovalMargin(Duration.ZERO, Duration.ofNanos(25), 0).left("a", 100)).isEmpty();
   }
+
+  @Test
+  void aNewMeshWaitsForTheWholeLeaseOfADownedHost() {
+    assertThat(margin.untilHostsStopped(1)).isZero();
+
+    margin.hostDowned(100);
+
+    assertThat(margin.untilHostsStopped(101)).isEqualTo(Duration.ofNanos(24));
+  }
 }

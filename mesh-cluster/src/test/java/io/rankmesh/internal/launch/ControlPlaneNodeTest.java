@@ -12,6 +12,7 @@ import akka.cluster.typed.Join;
 import akka.cluster.typed.Leave;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.admin.SnapshotFilter;
@@ -22,6 +23,7 @@ import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.StopReply;
 import io.rankmesh.protocol.system.SystemMessage.StopScope;
 import io.rankmesh.testing.Waiting;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,10 +31,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Several nodes with role mesh-system, in one JVM. */
 class ControlPlaneNodeTest {
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
+
+  @TempDir private Path stores;
 
   @AfterEach
   void stop() {
@@ -41,8 +46,8 @@ class ControlPlaneNodeTest {
   }
 
   @Test
-  @DisplayName("SA-17: all control-plane nodes end with the system, including standby nodes")
-  void standbyNodesEndWithTheSystem() {
+  @DisplayName("SA-17: all control-plane nodes end with the system, not only the active one")
+  void allNodesEndWithTheSystem() {
     MeshNode first = node(3);
     MeshNode second = node(3);
     MeshNode third = node(3);
@@ -90,6 +95,9 @@ class ControlPlaneNodeTest {
   private MeshNode node(int controlPlaneNodes) {
     Config own =
         ConfigFactory.parseString("mesh.control-plane-nodes = " + controlPlaneNodes)
+            .withValue(
+                "mesh.store.directory",
+                ConfigValueFactory.fromAnyRef(stores.resolve("store-" + systems.size()).toString()))
             .withFallback(ConfigFactory.defaultApplication());
     ActorSystem<Void> system =
         ActorSystem.create(

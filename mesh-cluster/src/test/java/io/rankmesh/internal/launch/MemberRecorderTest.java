@@ -34,33 +34,14 @@ class MemberRecorderTest {
   @DisplayName(
       "before it joins, a restarted node tells the survivors that its predecessor has exited")
   void declaresItsPredecessorStopped() throws IOException {
-    Cluster survivor = node(MeshRoles.HOST, "");
+    Cluster survivor = node(MeshRoles.HOST);
     survivor.join(survivor.selfAddress());
     Leases leases = Leases.get(kits.get(0).system());
-    ClusterNode predecessor =
-        new ClusterNode(node(MeshRoles.SYSTEM, "").selfAddress().toString(), 1);
+    ClusterNode predecessor = new ClusterNode(node(MeshRoles.SYSTEM).selfAddress().toString(), 1);
     store(List.of(survivor.selfAddress().toString()), predecessor);
 
     Mesh.get(kits.get(1).system());
 
-    Waiting.until("the report of the exit", () -> leases.isReleased(predecessor));
-  }
-
-  @Test
-  @DisplayName(
-      "a node of an application at a new address ends the wait for its predecessor's lease")
-  void anEmbeddedNodeDeclaresItsPredecessorStopped() throws IOException {
-    ClusterNode predecessor = new ClusterNode("akka://mesh@192.0.2.1:25520", 1);
-    store(List.of(), predecessor);
-    Cluster cluster =
-        node(
-            MeshRoles.SYSTEM,
-            "akka.cluster.downing-provider-class = \"akka.cluster.sbr.SplitBrainResolverProvider\"");
-
-    Mesh.get(kits.get(0).system());
-    cluster.join(cluster.selfAddress());
-
-    Leases leases = Leases.get(kits.get(0).system());
     Waiting.until("the report of the exit", () -> leases.isReleased(predecessor));
   }
 
@@ -69,7 +50,7 @@ class MemberRecorderTest {
         .write(new FormerCluster(members, List.of(predecessor)));
   }
 
-  private Cluster node(String role, String settings) {
+  private Cluster node(String role) {
     var store = ConfigValueFactory.fromAnyRef(directory.resolve("store").toString());
     kits.add(
         ActorTestKit.create(
@@ -77,7 +58,7 @@ class MemberRecorderTest {
             NodeConfig.withRoles(role)
                 .withAddress("127.0.0.1", ReservedPorts.next())
                 .over(
-                    ConfigFactory.parseString(settings)
+                    ConfigFactory.empty()
                         .withValue("mesh.store.directory", store)
                         .withFallback(ConfigFactory.defaultApplication()))));
     return Cluster.get(kits.get(kits.size() - 1).system());

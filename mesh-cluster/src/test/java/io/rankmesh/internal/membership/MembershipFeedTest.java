@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -245,7 +246,7 @@ class MembershipFeedTest {
     String settings = RESOLVER + "akka.cluster.split-brain-resolver.stable-after = 1d";
     node(MeshRoles.SYSTEM, settings);
     ActorSystem<Void> host = node(MeshRoles.HOST, settings);
-    kits.forEach(kit -> Leases.get(kit.system()));
+
     Waiting.until("the lease", () -> !Leases.get(host).remaining().isZero());
 
     Cluster.get(host).down(Cluster.get(host).selfAddress());
@@ -254,6 +255,7 @@ class MembershipFeedTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName(
       "SY-3: with Akka's resolver, local procs are lost before the processes of their host")
   void localProcsWaitOnlyForTheMargin() {

@@ -106,6 +106,7 @@ final class ControlPlane {
     boolean isDue =
         isNew
             ? state.orElseThrow().executionId().equals(mesh.current)
+                && (!mesh.isEmbedded || hasNoFormerRanks())
             : hasStopped(placed.get(rank));
     if (isDue && !isWriting && !hosts().isEmpty()) {
       Node host = mesh.any(hosts());
@@ -116,6 +117,16 @@ final class ControlPlane {
           };
       save(rank, List.of(host.id), start);
     }
+  }
+
+  /** {@code Services}, which creates the ranks of an application again in each new mesh. */
+  private boolean hasNoFormerRanks() {
+    return node.members(it -> it.isHost && node.status(it) != Status.JOINING).stream()
+        .map(Node.class::cast)
+        .allMatch(
+            it ->
+                it.servedMesh.equals(Optional.of(mesh.current))
+                    && !it.downing.awaitsDownedHosts(mesh.nowNs()));
   }
 
   /** {@code MembershipFeed}. */

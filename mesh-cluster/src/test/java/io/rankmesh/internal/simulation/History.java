@@ -11,8 +11,10 @@ import io.rankmesh.internal.store.core.Restoration;
 import io.rankmesh.protocol.Epoch;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -55,6 +57,10 @@ final class History {
     }
     await("all ranks run", mesh.second, RECOVERY, this::runsAllRanks);
     backup = mesh.any(intact()).disk.buckets();
+    if (mesh.isEmbedded) {
+      deploy();
+      split();
+    }
     for (int burst = 0; burst < BURSTS; burst++) {
       autoscale();
       scaleDown();
@@ -112,14 +118,55 @@ final class History {
             this::takeOverEverywhere);
     List<Runnable> ofCommands =
         List.of(this::replaceStore, this::returnReplacedStore, this::misconfigure, this::restore);
-    return Stream.concat(ofAnyMesh.stream(), ofCommands.stream().filter(any -> !mesh.isEmbedded))
+    List<Runnable> ofApplications = List.of(this::resize, this::resize);
+    return Stream.concat(
+            ofAnyMesh.stream(), (mesh.isEmbedded ? ofApplications : ofCommands).stream())
         .toList();
+  }
+
+  /** Changes the members of an application in order, which must keep its mesh. */
+  private void deploy() {
+    String before = mesh.current;
+    for (int step = 0; step < 3; step++) {
+      awaitRest();
+      resize();
+    }
+    awaitRest();
+    assertThat(mesh.current).as("the mesh after a deployment").isEqualTo(before);
+  }
+
+  /** Stops some control plane nodes of an application, and adds others at the same time. */
+  private void resize() {
+    for (Machine node : mesh.shuffled(nodes).subList(0, mesh.random.nextInt(nodes.size()))) {
+      nodes.remove(node);
+      retire(node);
+    }
+    addNodes(mesh.random.nextInt(3));
+    mesh.log("resized", nodes.size());
+  }
+
+  /** The side that the resolver keeps must keep its ranks, however small it is. */
+  private void split() {
+    Map<Node, Set<String>> ranks = new HashMap<>();
+    mesh.running().forEach(node -> ranks.put(node, Set.copyOf(node.ranks)));
+    mesh.machines.forEach(it -> it.isCutOff = mesh.oneIn(2));
+    Set<Node> interrupted = new HashSet<>();
+    for (long second = 0; second < SHORT_RECOVERY.toSeconds(); second++) {
+      mesh.run(1);
+      ranks.keySet().stream()
+          .filter(it -> !it.ranks.containsAll(ranks.get(it)))
+          .forEach(interrupted::add);
+    }
+    if (ranks.keySet().stream().anyMatch(it -> it.isRunning && it.isControlPlane)) {
+      assertThat(interrupted).as("hosts that have lost ranks").noneMatch(it -> it.isRunning);
+    }
+    heal();
   }
 
   /**
    * Adds, stops and loses hosts of a healthy mesh within seconds. Only hosts that can extend a
    * lease may then hold up the ranks, and nothing may hold up a new host. In an application, Akka's
-   * resolver may down all nodes after several events, or if half are lost.
+   * resolver may down all nodes after several events, or if half of them or the oldest are lost.
    */
   private void autoscale() {
     awaitRest();
@@ -145,10 +192,13 @@ final class History {
     vanished.clear();
     boolean mayWait =
         mesh.isEmbedded
-            ? lost > 0 && (events > 1 || lost >= remaining)
+            ? lost > 0 && (events > 1 || mesh.keepsOldest || lost >= remaining)
             : hadRanks && lost > remaining;
     mesh.log(mayWait ? "most hosts lost" : "few hosts lost", lost + " against " + remaining);
-    Duration soon = SHORT_RECOVERY.plus(mesh.removalMargin());
+    Duration soon =
+        SHORT_RECOVERY
+            .plus(mesh.removalMargin())
+            .plus(before.get(0).leases.duration().minus(Node.SILENCE));
     awaitRecovery(mayWait && mesh.isEmbedded ? RECOVERY : soon, mayWait ? RECOVERY : soon);
   }
 
@@ -175,6 +225,7 @@ final class History {
   private boolean isSettled() {
     List<Node> all = mesh.running();
     return runsAllRanks()
+        && (!mesh.isEmbedded || nodes.stream().noneMatch(it -> it.disk.buckets().isEmpty()))
         && all.size() == mesh.machines.size()
         && all.stream()
             .allMatch(
@@ -239,7 +290,7 @@ final class History {
       if (mayLose(node) && mesh.oneIn(2)) {
         stop(node, "lost for good", Integer.MAX_VALUE);
         node.disk.isIntact = false;
-      } else if (!node.disk.isOf(mesh.current)) {
+      } else if (!mesh.isEmbedded && !node.disk.isOf(mesh.current)) {
         swapStore(node, "empty store", new Disk());
       }
     }
@@ -255,9 +306,14 @@ final class History {
   /** Starts a host. Checks that the mesh serves and admits it, and that all ranks run, in time. */
   private void awaitRecovery(Duration toServe, Duration toRunRanks) {
     long start = mesh.second;
+    String former = mesh.current;
     int before = acknowledged(); // one write may have begun before now
     Machine host = addHost();
-    await("a write is acknowledged", start, toServe, () -> acknowledged() > before + 1);
+    await(
+        "a write is acknowledged",
+        start,
+        toServe,
+        () -> acknowledged() > (mesh.current.equals(former) ? before + 1 : 0));
     await(
         "a new host is admitted",
         start,
@@ -407,7 +463,7 @@ final class History {
     records.forEach(record -> mesh.onAcknowledged(mesh.current, record.world().name()));
     long newest = source.stream().mapToLong(it -> it.version().epoch().value()).max().orElseThrow();
     Epoch epoch = new Epoch(Math.max(newest + 1, mesh.second * 1000));
-    StoreId store = new StoreId(mesh.nextNumber(), true);
+    StoreId store = new StoreId(mesh.nextNumber());
     Disk first = mesh.any(nodes).disk;
     Replica.firstStore(mesh.current, epoch, store, nodes.size(), records).forEach(first::write);
     first.isIntact = true;

@@ -51,7 +51,7 @@ abstract class Member {
     this.name = id.address() + "#" + id.uid();
     this.isControlPlane = machine.isControlPlane;
     this.isHost = machine.isHost;
-    this.majority = isControlPlane ? machine.size / 2 + 1 : 1;
+    this.majority = isControlPlane && !mesh.isEmbedded ? machine.size / 2 + 1 : 1;
   }
 
   abstract void onMembersChanged();

@@ -41,9 +41,10 @@ class MeshHistoriesTest {
   @Test
   @DisplayName("SY-3, SA-19: the same holds for the nodes that an application embeds")
   void staysSafeAndRecoversInAnApplication() {
-    assertThat(run(LongStream.range(0, 8), true))
+    assertThat(run(LongStream.range(0, 16), true))
         .contains("node crash", "new address", "power cut", "partition", "rival takeovers")
-        .contains("orderly stop", "vanished", "minority", "lost for good", "replaced");
+        .contains("orderly stop", "vanished", "minority", "replaced")
+        .contains("resized", "without the oldest", "new mesh");
   }
 
   @Test

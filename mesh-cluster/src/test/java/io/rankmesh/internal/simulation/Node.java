@@ -1,5 +1,6 @@
 package io.rankmesh.internal.simulation;
 
+import com.typesafe.config.ConfigFactory;
 import io.rankmesh.internal.discovery.FormationAdapter;
 import io.rankmesh.internal.discovery.FormerCluster;
 import io.rankmesh.internal.downing.DowningAdapter;
@@ -8,10 +9,12 @@ import io.rankmesh.internal.downing.ProcessProbe;
 import io.rankmesh.internal.protocol.ReplicaMessage;
 import io.rankmesh.internal.protocol.StoredData;
 import io.rankmesh.internal.store.core.Replica;
+import io.rankmesh.internal.store.core.Voters;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -33,7 +36,16 @@ final class Node extends Member implements Replica.Context {
   /** How long a node that shuts down tries to leave its cluster. */
   static final int LEAVE_SECONDS = 5;
 
-  final LeaseSettings leases = new LeaseSettings(SILENCE, OUTAGE, majority);
+  private static final LeaseSettings WITH_RESOLVER =
+      LeaseSettings.from(
+          ConfigFactory.parseMap(
+                  Map.of(
+                      "akka.cluster.split-brain-resolver.stable-after", STABLE_AFTER,
+                      "mesh.tolerated-outage", OUTAGE))
+              .withFallback(ConfigFactory.defaultReference()));
+
+  final LeaseSettings leases =
+      mesh.isEmbedded ? WITH_RESOLVER : new LeaseSettings(SILENCE, OUTAGE, majority);
   final DowningAdapter downing;
   final Optional<Replica> replica;
   final Set<ClusterNode> released = new HashSet<>();
@@ -66,13 +78,12 @@ final class Node extends Member implements Replica.Context {
     formation = new FormationAdapter(id.address(), !isNew, former, machine.size, SILENCE);
     contacts.addAll(formerContacts());
     List<StoredData> files = List.copyOf(machine.disk.files.values());
-    var settings = new Replica.Settings(machine.size, true, mesh.isEmbedded);
-    replica =
-        isControlPlane ? Optional.of(new Replica(id, files, settings, this)) : Optional.empty();
+    int voters = mesh.isEmbedded ? Voters.NONE : machine.size;
+    replica = isControlPlane ? Optional.of(new Replica(id, files, voters, this)) : Optional.empty();
   }
 
   void tick() {
-    if (isControlPlane) {
+    if (isControlPlane && !mesh.isEmbedded) {
       recordMembers();
     }
     if (status(this) == Status.EXITING || mesh.second >= exitsAtSecond) {
@@ -132,13 +143,11 @@ final class Node extends Member implements Replica.Context {
   /** How an application forms its cluster. It is up to the application that there is only one. */
   private void bootstrap() {
     List<Node> reached = mesh.running().stream().filter(this::reaches).toList();
-    List<Node> waiting = reached.stream().filter(it -> it.isControlPlane).toList();
+
     Optional<Node> member = mesh.shuffled(reached).stream().filter(it -> it.has(it)).findFirst();
     if (member.isPresent()) {
       join(member.get());
-    } else if (isControlPlane
-        && waiting.size() >= majority
-        && mesh.running().stream().noneMatch(it -> it.has(it))) {
+    } else if (isControlPlane && mesh.running().stream().noneMatch(it -> it.has(it))) {
       join(this);
     }
   }
@@ -210,7 +219,7 @@ final class Node extends Member implements Replica.Context {
     }
   }
 
-  /** Akka's split brain resolver, with keep-majority and down-all-when-unstable. */
+  /** Akka's split brain resolver, with keep-majority or keep-oldest, and down-all-when-unstable. */
   private void resolve() {
     List<Member> lost = members(it -> has(it) && status(it) != Status.EXITING && isUnreachable(it));
     secondsStable = lost.equals(lastLost) ? secondsStable + 1 : 0;
@@ -221,7 +230,11 @@ final class Node extends Member implements Replica.Context {
       leave("unstable");
     } else if (!lost.isEmpty() && secondsStable >= STABLE_AFTER.toSeconds()) {
       int lead = counted.size() - 2 * lost.size();
-      if (lead < 0 || (lead == 0 && lost.contains(counted.get(0)))) {
+      Optional<Member> oldest =
+          counted.stream().filter(this::isAdmitted).min(Comparator.comparing(it -> it.upNumber));
+      if (mesh.keepsOldest && oldest.stream().allMatch(lost::contains)) {
+        leave("without the oldest");
+      } else if (!mesh.keepsOldest && (lead < 0 || (lead == 0 && lost.contains(counted.get(0))))) {
         leave("minority");
       } else if (isLeader()) {
         lost.forEach(it -> advance(it, Status.DOWN));
@@ -323,8 +336,12 @@ final class Node extends Member implements Replica.Context {
       all.add(new DowningAdapter.Member(it.name, it.isControlPlane, it.isHost, status, !has(it)));
     }
     downing.see(all, mesh.nowNs());
+    if (!members(it -> it.isHost && !has(it)).isEmpty()) {
+      downing.hostDowned(mesh.nowNs());
+    }
     admitted =
         members(it -> it.isControlPlane && status(it).compareTo(Status.UP) >= 0).stream()
+            .filter(it -> has(this) && !(mesh.isEmbedded && status(it) == Status.EXITING))
             .map(it -> it.id)
             .toList();
   }
@@ -351,11 +368,6 @@ final class Node extends Member implements Replica.Context {
 
   @Override
   public void log(String text) {}
-
-  @Override
-  public void warn(String text) {
-    mesh.log("warning", this + " is " + text);
-  }
 
   @Override
   public void onCaughtUp() {

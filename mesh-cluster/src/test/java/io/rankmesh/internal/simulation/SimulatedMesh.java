@@ -26,17 +26,21 @@ final class SimulatedMesh {
   /** Whether the nodes are those of an application, with the split brain resolver of Akka. */
   final boolean isEmbedded;
 
+  /** Whether that resolver keeps the side of the oldest node, instead of the majority. */
+  final boolean keepsOldest;
+
   final List<Machine> machines = new ArrayList<>();
   final List<String> events = new ArrayList<>();
 
   /** The acknowledged changes, by the id of their mesh. */
   final Map<String, Set<String>> acknowledged = new HashMap<>();
 
-  /** The id of the mesh that the operator has created or restored last. */
+  /** The id of the mesh that was created or restored last. */
   String current = "";
 
   long second;
   private final List<Packet> network = new ArrayList<>();
+  private final Set<String> meshes = new HashSet<>();
   private final Set<String> epochs = new HashSet<>();
   private long lastNumber;
 
@@ -45,6 +49,7 @@ final class SimulatedMesh {
   SimulatedMesh(long seed, boolean isEmbedded) {
     this.isEmbedded = isEmbedded;
     random = new Random(new Random(seed).nextLong());
+    keepsOldest = isEmbedded && oneIn(3);
   }
 
   void run(long seconds) {
@@ -67,6 +72,9 @@ final class SimulatedMesh {
 
   private void start(Machine machine) {
     machine.isOff = false;
+    if (isEmbedded) {
+      machine.disk = new Machine.Disk(); // the store is in memory
+    }
     if (Replica.refusal(machine.disk.files.values(), machine.size).isEmpty()) {
       machine.process = Optional.of(new Node(this, machine));
     }
@@ -103,7 +111,10 @@ final class SimulatedMesh {
 
   void onTakeover(Node node, String mesh, Epoch epoch) {
     log("takeover", "epoch " + epoch + " of " + mesh + " on " + node);
-    current = current.isEmpty() ? mesh : current;
+    if (meshes.add(mesh) && (isEmbedded || current.isEmpty())) {
+      log(current.isEmpty() ? "first mesh" : "new mesh", mesh);
+      current = mesh;
+    }
     assertThat(epochs.add(mesh + " " + epoch)).as("the takeover has an epoch of its own").isTrue();
   }
 

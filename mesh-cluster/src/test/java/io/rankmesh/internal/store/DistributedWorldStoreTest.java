@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.Done;
+import akka.actor.Address;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
+import akka.cluster.Cluster;
 import io.rankmesh.internal.controlplane.WorldStore.StoredState;
 import io.rankmesh.internal.controlplane.WorldStore.Superseded;
+import io.rankmesh.internal.launch.ArteryTermination;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.testing.Waiting;
@@ -32,6 +36,16 @@ import org.junit.jupiter.api.io.TempDir;
 class DistributedWorldStoreTest {
   private static final WorldRecord TRAIN = Records.world("train", 2);
   private static final String BUCKET_OF_TRAIN = "mesh-worlds-8";
+
+  /** Without a downing provider, and without the rest of the mesh. */
+  private static final Map<String, ?> IN_APPLICATION =
+      Map.of(
+          "akka.cluster.downing-provider-class",
+          "",
+          "akka.actor.typed.library-extensions",
+          List.of(ArteryTermination.class.getName()),
+          "akka.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout",
+          "1h");
 
   @TempDir private Path directory;
 
@@ -86,7 +100,7 @@ class DistributedWorldStoreTest {
   @Test
   @DisplayName("SA-19, SY-3: one of three nodes is no majority, even if it is the only member")
   void theMajorityDoesNotShrink() {
-    try (StoreNodes nodes = new StoreNodes(1, node -> Map.of("mesh.control-plane-nodes", 3))) {
+    try (StoreNodes nodes = new StoreNodes(1, node -> onDisk(node, 3))) {
       CompletionStage<StoredState> takeover = waits(nodes, nodes.store(0)::takeOver);
       nodes.add();
       nodes.add();
@@ -120,7 +134,7 @@ class DistributedWorldStoreTest {
   void onlyOldTombstonesAreForgotten() {
     WorldRecord recent = Records.ended("recent", Instant.now().minus(Duration.ofMinutes(50)));
     WorldRecord old = Records.ended("old", Instant.now().minus(Duration.ofMinutes(70)));
-    try (StoreNodes nodes = new StoreNodes(1, node -> Map.of("mesh.control-plane-nodes", 1))) {
+    try (StoreNodes nodes = new StoreNodes(1, node -> Map.of())) {
       Epoch epoch = get(nodes.store(0).takeOver()).epoch();
 
       get(nodes.store(0).save(epoch, List.of(TRAIN, recent, old)));
@@ -131,7 +145,8 @@ class DistributedWorldStoreTest {
 
   @Test
   @Tag("slow")
-  @DisplayName("SA-19: records of any size are saved, reach a new node, and survive a restart")
+  @DisplayName(
+      "SA-19, SA-30: records of any size survive a restart, and reach a newcomer before the last old node leaves")
   void largeRecordsAreReplicated() {
     List<WorldRecord> large =
         Stream.concat(
@@ -142,11 +157,39 @@ class DistributedWorldStoreTest {
     try (StoreNodes nodes = start(1)) {
       Epoch epoch = get(nodes.store(0).takeOver()).epoch();
       get(nodes.store(0).save(epoch, large));
-
-      awaitFirstWrite(nodes.add());
     }
-    try (StoreNodes nodes = new StoreNodes(2, node -> onDisk(1 - node, 1))) {
+    try (StoreNodes nodes = start(1)) {
       assertThat(get(nodes.store(0).takeOver()).worlds()).hasSameElementsAs(large);
+    }
+    try (StoreNodes nodes = new StoreNodes(1, node -> IN_APPLICATION)) {
+      get(nodes.store(0).save(get(nodes.store(0).takeOver()).epoch(), large));
+      nodes.add();
+
+      // At once, so that the first node has yet to send its state.
+      get(CoordinatedShutdown.get(nodes.system(0)).runAll(CoordinatedShutdown.jvmExitReason()));
+
+      assertThat(get(nodes.store(1).takeOver()).worlds()).hasSameElementsAs(large);
+    }
+  }
+
+  @Test
+  @DisplayName(
+      "SA-30: in an application, the log names a silent member, whose removal ends the wait")
+  void aWriteWaitsForASilentMember() {
+    try (StoreNodes nodes = new StoreNodes(2, node -> IN_APPLICATION)) {
+      Epoch epoch = get(nodes.store(0).takeOver()).epoch();
+      Address silent = nodes.system(1).address();
+      nodes.system(1).terminate();
+      get(nodes.system(1).getWhenTerminated());
+
+      CompletionStage<Done> save =
+          LoggingTestKit.warn("waiting for [" + silent + "]")
+              .withCheckExcess(false)
+              .expect(nodes.system(0), () -> nodes.store(0).save(epoch, List.of(TRAIN)));
+      assertThat(save.toCompletableFuture()).isNotDone();
+
+      Cluster.get(nodes.system(0)).down(silent);
+      get(save);
     }
   }
 

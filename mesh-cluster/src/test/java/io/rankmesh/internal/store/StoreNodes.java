@@ -25,7 +25,6 @@ final class StoreNodes implements AutoCloseable, DistributedWorldStore.Listener 
   private static final Config SETTINGS =
       ConfigFactory.parseString(
               """
-          akka.cluster.downing-provider-class = ""
           mesh.store.advanced.retry-interval = 125ms
           akka.cluster.role.mesh-system.min-nr-of-members = 1
           """)

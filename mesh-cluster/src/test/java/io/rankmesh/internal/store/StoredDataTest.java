@@ -53,7 +53,7 @@ class StoredDataTest {
   void everyRecordIsReadAsItWasWritten() {
     verify(bucket(Records.world("train", 2), ENDED, ENDING));
     verify(bucket(Records.world("large", 1000)));
-    StoredData.StoreId store = new StoredData.StoreId(-1, true);
+    StoredData.StoreId store = new StoredData.StoreId(-1);
     verify(store);
     List<StoredData.Voter> voters = List.of(new StoredData.Voter(store, EPOCH, NODE.address()));
     verify(new StoredData.Term("id", EPOCH, NODE, List.of(NODE), 3, voters));

@@ -42,7 +42,7 @@ public sealed interface ReplicaMessage extends ProtocolMessage {
    * What a node has stored. It is sent when all of that is on the disk.
    *
    * @param number increases with each status of this incarnation
-   * @param size the number of control plane nodes that it is configured for
+   * @param size the number of voters that it is configured for
    * @param mesh the id in its buckets; empty if it has none
    * @param versions by the index of their bucket
    * @param isCaughtUp whether it has received the state from a leader since it was started

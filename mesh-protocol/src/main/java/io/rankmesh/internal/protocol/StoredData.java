@@ -12,11 +12,8 @@ public sealed interface StoredData {
   /**
    * The identity of a store, which it keeps across restarts and addresses. An empty store gets a
    * new one.
-   *
-   * @param isDurable whether the store is on a disk, so that it can return after its node has
-   *     exited
    */
-  record StoreId(long value, boolean isDurable) implements StoredData {}
+  record StoreId(long value) implements StoredData {}
 
   /**
    * A store that counts towards the majority.
@@ -32,7 +29,7 @@ public sealed interface StoredData {
    * Replication. A node that has promised a term accepts nothing of a lower epoch.
    *
    * @param nodes the incarnations that were running when the term began. Only they take part in it.
-   * @param size the number of control plane nodes, which is fixed for a mesh
+   * @param size the number of voters, which is fixed for a mesh; 0 in an application's cluster
    * @param voters at most {@code size}. A lost voter keeps its index until another store takes it.
    */
   record Term(

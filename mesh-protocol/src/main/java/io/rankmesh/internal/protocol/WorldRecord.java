@@ -22,7 +22,7 @@ import java.util.Optional;
  * The persistent state of a world, from which a new control plane recovers after a takeover. It
  * does not contain what hosts and procs know themselves; they report that again.
  *
- * <p>A majority of the control plane's nodes stores a record before the control plane acts on it or
+ * <p>A quorum of the control plane's nodes stores a record before the control plane acts on it or
  * reports it to anyone.
  */
 public sealed interface WorldRecord extends ProtocolMessage {

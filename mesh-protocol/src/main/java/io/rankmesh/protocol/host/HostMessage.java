@@ -63,12 +63,15 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @param procs the incarnations that have not exited, and blocked members of services
    * @param fault why the host can't start processes; empty if it can
    * @param services the shape of each service that the host has declared
+   * @param awaitsDownedHosts whether hosts that were downed before this mesh first polled the
+   *     sender may still run ranks. A new mesh has no record of them.
    */
   record Announcement(
       HostNode host,
       List<ProcIncarnations> procs,
       Optional<String> fault,
-      Map<WorldId, Shape> services)
+      Map<WorldId, Shape> services,
+      boolean awaitsDownedHosts)
       implements ProtocolMessage {}
 
   /**

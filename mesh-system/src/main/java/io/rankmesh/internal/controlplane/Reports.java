@@ -203,6 +203,7 @@ public final class Reports {
   public void onMember(MembershipEvent event) {
     if (event instanceof MembershipEvent.HostJoining joining) {
       worlds.hosts().expect(joining.node());
+      worlds.services().joining(joining.node());
     } else if (event instanceof MembershipEvent.HostUp up) {
       worlds.hosts().expect(up.node());
       worlds.services().expect(up.node());
@@ -253,7 +254,7 @@ public final class Reports {
           host.clusterNode(), poll, setup.settings().hostReportInterval());
       worlds.hosts().reported(host, announcement.procs(), setup.now());
       worlds.hosts().hasFault(host, announcement.fault());
-      worlds.services().announced(host, announcement.procs(), announcement.services());
+      worlds.services().announced(announcement);
     }
   }
 }

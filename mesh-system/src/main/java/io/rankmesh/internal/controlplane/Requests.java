@@ -38,8 +38,8 @@ import java.util.function.Consumer;
 public final class Requests {
   private static final Unavailable WRITE_WAITS =
       new Unavailable(
-          "it is waiting until a majority of its nodes can store its state; if this lasts, their"
-              + " logs name the nodes to start and the disks to free");
+          "it is waiting until enough of its nodes can store its state; if this lasts, their"
+              + " logs name the nodes or disks that it waits for");
 
   private final ControlPlaneSetup setup;
   private final WorldStore.StoredState initialState;

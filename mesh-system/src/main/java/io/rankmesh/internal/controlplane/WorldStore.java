@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Stores the state that the next control plane needs. A majority of the control plane's nodes holds
- * the state. The loss of a minority therefore loses no state, and a minority can't act alone.
+ * Stores the state that the next control plane needs. A quorum of the control plane's nodes holds
+ * it: a quorum in a standalone mesh, and all of them in an application's cluster.
  *
- * <p>Calls return immediately. The returned stages do not complete while no majority is available.
+ * <p>Calls return immediately. The returned stages do not complete while no quorum is available.
  */
 public interface WorldStore {
   /**
@@ -26,14 +26,14 @@ public interface WorldStore {
   }
 
   /**
-   * Begins a new epoch. Completes when a majority has accepted the epoch. Fails with {@link
+   * Begins a new epoch. Completes when a quorum has accepted the epoch. Fails with {@link
    * Superseded} if another node takes over at the same time.
    */
   CompletionStage<StoredState> takeOver();
 
   /**
-   * Stores the records; each replaces the previous record of its world. Completes when a majority
-   * has them. Fails with {@link Superseded} if a newer epoch has begun.
+   * Stores the records; each replaces the previous record of its world. Completes when a quorum has
+   * them. Fails with {@link Superseded} if a newer epoch has begun.
    */
   CompletionStage<Done> save(Epoch epoch, List<WorldRecord> worlds);
 

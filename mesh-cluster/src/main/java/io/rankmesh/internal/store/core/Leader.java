@@ -40,6 +40,9 @@ import java.util.stream.Stream;
  *   <li>It writes all buckets again in that term, and then each update.
  * </ol>
  *
+ * <p>A quorum is a majority of the {@link Voters} in a standalone mesh, and all nodes in an
+ * application's cluster (docs/adr/0015).
+ *
  * <p>It proposes another term when a node joins. A node that has lost its state has also forgotten
  * its promises, so it must only catch up with a leader that others have confirmed since. That is
  * the recovery of Viewstamped Replication (Liskov and Cowling, 2012, section 4.3).
@@ -50,6 +53,10 @@ public final class Leader {
    * higher one.
    */
   private static final int PATIENCE = 4;
+
+  private static final String SILENT_MEMBERS =
+      "waiting for %s, because every member with the role mesh-system must store a change. Running"
+          + " ranks keep serving, but none starts or moves until these nodes reply or are downed";
 
   private final Replica replica;
   private final Replica.Context context;
@@ -77,15 +84,15 @@ public final class Leader {
   }
 
   /**
-   * Returns the stored state that this leader takes over. Completes when a majority of the replicas
-   * has it in the new epoch, or fails with {@link Superseded}.
+   * Returns the stored state that this leader takes over. Completes when a quorum has it in the new
+   * epoch, or fails with {@link Superseded}.
    */
   public CompletableFuture<StoredState> state() {
     return state;
   }
 
   /**
-   * Replaces the records of some worlds. Completes when a majority has them, or fails with {@link
+   * Replaces the records of some worlds. Completes when a quorum has them, or fails with {@link
    * Superseded}. The {@link #state} must be complete.
    *
    * @param expired worlds that have stopped before this time may be forgotten
@@ -132,7 +139,7 @@ public final class Leader {
     return stored;
   }
 
-  /** Completes when a majority has all edits so far. */
+  /** Completes when a quorum has all edits so far. */
   private CompletableFuture<Void> whenStored() {
     writes.add(new Write(revision, new CompletableFuture<>()));
     return writes.getLast().stored();
@@ -156,10 +163,13 @@ public final class Leader {
       resign();
       return;
     }
+    if (replica.members().isEmpty()) {
+      return; // this node is no member, and no quorum by itself
+    }
     if (meshes().size() == 1 && isSafe(known(), replies())) {
       reasonForTerm().ifPresent(this::begin);
     }
-    if (term.isPresent() && !won.equals(term) && isSafe(Voters.of(term.get()), promises())) {
+    if (hasTermOfMesh() && !won.equals(term) && isSafe(Voters.of(term.get()), promises())) {
       win();
     }
     if (term.isPresent()) {
@@ -172,13 +182,18 @@ public final class Leader {
 
   /**
    * Returns the candidate ids for the mesh to lead: the id in this node's store, else those of the
-   * other nodes, else a new id. A term begins only if there is exactly one.
+   * other nodes, else that of the buckets it has fetched, else a new id. So an id is never used
+   * without its state. A term begins only if there is exactly one.
    */
   private List<String> meshes() {
     Stream<String> others = replica.replies().stream().flatMap(reply -> reply.mesh().stream());
     List<String> known =
         replica.buckets().mesh().map(Stream::of).orElse(others).distinct().toList();
-    return known.isEmpty() ? List.of(term.map(Term::mesh).orElse(newMesh)) : known;
+    return known.isEmpty() ? List.of(buckets.mesh().orElse(newMesh)) : known;
+  }
+
+  private boolean hasTermOfMesh() {
+    return term.filter(own -> meshes().contains(own.mesh())).isPresent();
   }
 
   /**
@@ -190,7 +205,7 @@ public final class Leader {
     List<Status> all = replica.replies();
     return all.stream()
         .filter(reply -> reply.mesh().map(List::of).orElse(meshes).equals(meshes))
-        .filter(reply -> reply.size() == replica.settings().size())
+        .filter(reply -> reply.size() == replica.size())
         .filter(reply -> all.stream().noneMatch(other -> Refusals.isCopy(reply, other)))
         .toList();
   }
@@ -205,8 +220,7 @@ public final class Leader {
             .flatMap(Optional::stream)
             .filter(promised -> meshes().contains(promised.mesh()))
             .toList();
-    return Voters.newestOf(
-        replica.settings().size(), Stream.concat(won.stream(), terms.stream()).toList());
+    return Voters.newestOf(replica.size(), Stream.concat(won.stream(), terms.stream()).toList());
   }
 
   /**
@@ -229,11 +243,7 @@ public final class Leader {
         .toList();
   }
 
-  /**
-   * Returns whether a majority of the {@link Voter}s has stored a write in the current term. If
-   * non-voting nodes are allowed, a majority of all nodes must have it too, because they may become
-   * voters.
-   */
+  /** Returns whether a quorum has stored a write in the current term. */
   private boolean isAcknowledged(Write write) {
     if (!won.equals(term)) {
       return false;
@@ -248,9 +258,9 @@ public final class Leader {
             .filter(
                 node -> node.versions().values().stream().anyMatch(v -> v.compareTo(needed) >= 0))
             .toList();
-    return Voters.of(term.get()).isMajority(stored)
-        && (!replica.settings().admitsStandbys()
-            || stored.size() >= Voters.majority(replica.members().size()));
+    return replica.hasVoters()
+        ? Voters.of(term.get()).isMajority(stored)
+        : stored.size() == replica.members().size();
   }
 
   /**
@@ -264,7 +274,7 @@ public final class Leader {
   }
 
   private boolean isSuperseded() {
-    return (term.isPresent() && !meshes().contains(term.get().mesh()))
+    return buckets.mesh().filter(own -> !meshes().contains(own)).isPresent()
         || (won.isPresent()
             && replies().stream()
                 .map(reply -> Replica.epoch(Optional.empty(), reply.versions()))
@@ -290,7 +300,7 @@ public final class Leader {
    * will do.
    */
   private Optional<String> reasonForTerm() {
-    if (term.isEmpty()) {
+    if (!hasTermOfMesh()) {
       return Optional.of("this node is taking over");
     } else if (ticksOutbid > PATIENCE) {
       return Optional.of("a node has promised another term, which has not been won");
@@ -315,13 +325,13 @@ public final class Leader {
     boolean knowsEpochs = won.isPresent() || before.isMajority(replies());
     Epoch epoch = replica.unusedEpoch(Math.max(newest + 1, knowsEpochs ? 0 : now.toEpochMilli()));
     List<Voter> voters = wanted(epoch).voters();
-    if (!knowsEpochs && !before.missing(replies()).isEmpty() && !mesh.equals(newMesh)) {
-      context.warn(
-          "taking over without the former stores of most nodes; changes that only they had are lost");
-    }
     context.log(
-        "beginning term %s of mesh %s, because %s; voters: %s"
-            .formatted(epoch, mesh, reason, describe(voters, epoch)));
+        "beginning term %s of mesh %s, because %s%s"
+            .formatted(
+                epoch,
+                mesh,
+                reason,
+                voters.isEmpty() ? "" : "; voters: " + describe(voters, epoch)));
     term =
         Optional.of(
             new Term(mesh, epoch, replica.self(), replica.members(), before.size(), voters));
@@ -366,7 +376,7 @@ public final class Leader {
   private void request(Term own, Status node) {
     boolean takesPart =
         own.nodes().contains(node.from())
-            && (replica.settings().admitsStandbys() || Voters.of(own).hasVoter(node.store()));
+            && (!replica.hasVoters() || Voters.of(own).hasVoter(node.store()));
     if (takesPart && acceptsEpoch(node, own) && !isUpToDate(node) && asked.add(node.from())) {
       context.send(
           node.from(),
@@ -386,19 +396,33 @@ public final class Leader {
    * Returns whether this leader still needs replies: to win its term, to commit a write, or to
    * bring a node up to date.
    */
-  boolean isWaiting() {
+  public boolean isWaiting() {
     return !hasResigned
-        && (won.isEmpty()
-            || !won.equals(term)
-            || !writes.isEmpty()
-            || replies().stream().filter(this::isUpToDate).count() < replica.members().size());
+        && !replica.members().isEmpty()
+        && (won.isEmpty() || !won.equals(term) || !writes.isEmpty() || !awaited().isEmpty());
+  }
+
+  /** Returns the members that owe this leader a reply. */
+  private List<ClusterNode> awaited() {
+    List<ClusterNode> done =
+        replies().stream()
+            .filter(node -> term.isEmpty() || isUpToDate(node))
+            .map(Status::from)
+            .toList();
+    return replica.members().stream().filter(node -> !done.contains(node)).toList();
   }
 
   /**
-   * Returns why the leader can't proceed, with the remedy: the nodes disagree about their mesh, or
-   * needed stores are missing. Empty if it can proceed, or merely lacks a majority.
+   * Returns why the leader can't proceed, with the remedy: a member of an application's cluster is
+   * silent, the nodes disagree about their mesh, or needed stores are missing. Empty if it can
+   * proceed, or merely lacks a majority.
    */
   public Optional<String> obstacle() {
+    if (!replica.hasVoters()) {
+      return Optional.of(awaited())
+          .filter(nodes -> !nodes.isEmpty())
+          .map(SILENT_MEMBERS::formatted);
+    }
     List<Status> all = replica.replies();
     if (all.size() > replies().size()) {
       return Optional.of(Refusals.mismatch(all));
@@ -407,11 +431,8 @@ public final class Leader {
     if (all.size() < Voters.majority(voters.size()) || isSafe(voters, all)) {
       return Optional.empty();
     }
-    List<String> lost =
-        voters.missing(all).stream()
-            .filter(voter -> voter.store().isDurable())
-            .map(Voter::address)
-            .toList();
+    List<String> lost = voters.missing(all).stream().map(Voter::address).toList();
+
     return Optional.of(
         lost.isEmpty()
             ? "waiting for all %d control plane nodes, because fewer than a majority of them have the mesh's state"

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether a node that has joined a cluster must exit, because it does not belong to the
- * mesh that runs there. A node that has received the state from a {@link Leader} is part of that
- * mesh, and is never refused.
+ * Decides whether a node that has joined a standalone cluster must exit, because it does not belong
+ * to the mesh that runs there. A node that has received the state from a {@link Leader} is part of
+ * that mesh, and is never refused.
  */
 final class Refusals {
   private Refusals() {}
@@ -17,7 +17,7 @@ final class Refusals {
    *
    * @param nodes the latest status of each node of the cluster, which may include {@code own}
    */
-  static Optional<String> of(Status own, List<Status> nodes, boolean admitsStandbys) {
+  static Optional<String> of(Status own, List<Status> nodes) {
     for (Status other : nodes) {
       if (isCopy(own, other)) {
         return Optional.of(
@@ -37,7 +37,7 @@ final class Refusals {
       }
     }
     List<Status> serving = nodes.stream().filter(Status::isCaughtUp).toList();
-    return admitsStandbys || serving.size() < own.size()
+    return serving.size() < own.size()
         ? Optional.empty()
         : Optional.of(
             ("is not needed: the mesh has all of its %d control plane nodes, %s. To replace"

@@ -44,7 +44,7 @@ public final class Replica {
 
   private final ClusterNode self;
   private final StoreId store;
-  private final Settings settings;
+  private final int size;
   private final Context context;
   private final Buckets buckets = new Buckets();
   private final Map<ClusterNode, Status> replies = new LinkedHashMap<>();
@@ -58,22 +58,14 @@ public final class Replica {
   private boolean isRefused;
 
   /**
-   * The configuration of a replica.
-   *
-   * @param size the number of control plane nodes
-   * @param isDurable whether the store is on a disk
-   * @param admitsStandbys whether further nodes get the state without a vote, instead of exiting
-   */
-  public record Settings(int size, boolean isDurable, boolean admitsStandbys) {}
-
-  /**
    * What a replica needs from its node: membership, network, disk and log. No method may block, or
    * call the replica.
    */
   public interface Context {
     /**
      * Returns the control plane nodes that are members of the cluster. A restarted node appears
-     * only after all members have removed its previous incarnation.
+     * only after all members have removed its previous incarnation. While this node is not among
+     * them, its replica does nothing.
      */
     List<ClusterNode> members();
 
@@ -91,8 +83,6 @@ public final class Replica {
 
     /** Logs a decision of the replication protocol, such as the refusal of a leader. */
     void log(String text);
-
-    void warn(String text);
 
     /** Called once, when the replica has received the state from a leader. */
     void onCaughtUp();
@@ -112,13 +102,13 @@ public final class Replica {
    *
    * @param stored the data read from its disk; all {@link Bucket}s must belong to one mesh, which
    *     has the configured number of nodes
+   * @param size the number of voters, which may be {@link Voters#NONE}
    */
-  public Replica(
-      ClusterNode self, Collection<StoredData> stored, Settings settings, Context context) {
+  public Replica(ClusterNode self, Collection<StoredData> stored, int size, Context context) {
     this.self = self;
-    this.settings = settings;
+    this.size = size;
     this.context = context;
-    StoreId id = new StoreId(self.uid(), settings.isDurable());
+    StoreId id = new StoreId(self.uid());
     for (StoredData data : stored) {
       if (data instanceof Bucket bucket) {
         buckets.putIfNewer(bucket);
@@ -190,15 +180,15 @@ public final class Replica {
   }
 
   /**
-   * Asks all control plane nodes for their status, while this replica lacks the current state or
-   * its {@link Leader} needs replies. Call it periodically, because the replies make the leader
-   * repeat lost requests.
+   * Asks all control plane nodes for their status, while this replica may still be refused or its
+   * {@link Leader} needs replies. Call it periodically, because the replies make the leader repeat
+   * lost requests.
    */
   public void onTick() {
     updateMembers();
     if (!isRefused) {
       leader.ifPresent(Leader::onTick);
-      if (!isCaughtUp || leader.filter(Leader::isWaiting).isPresent()) {
+      if (mayBeRefused() || leader.filter(Leader::isWaiting).isPresent()) {
         members.forEach(node -> context.send(node, new Probe(self)));
       }
     }
@@ -293,16 +283,7 @@ public final class Replica {
     }
     if (!isCaughtUp) {
       isCaughtUp = true;
-      boolean isVoter = Voters.of(accept.term()).hasVoter(store);
-      context.log(
-          "has caught up with term %s, as a %s"
-              .formatted(accept.term().epoch(), isVoter ? "voter" : "standby"));
-      if (!isVoter && settings.isDurable()) {
-        context.warn(
-            ("has no vote, because the mesh has its %d control plane nodes (mesh.control-plane-nodes)."
-                    + " It can't make up for the loss of a majority of their stores")
-                .formatted(settings.size()));
-      }
+      context.log("has caught up with term " + accept.term().epoch());
       context.onCaughtUp();
     }
     if (accept.hasMeshStopped()) {
@@ -315,7 +296,7 @@ public final class Replica {
         self,
         ++lastStatus,
         store,
-        settings.size(),
+        size,
         buckets.mesh(),
         promised,
         buckets.versions(),
@@ -326,16 +307,19 @@ public final class Replica {
   private void onStatus(Status status) {
     replies.merge(status.from(), status, (a, b) -> a.number() > b.number() ? a : b);
     Optional<String> refusal =
-        isCaughtUp
-            ? Optional.empty()
-            : Refusals.of(status(List.of()), replies(), settings.admitsStandbys());
+        mayBeRefused() ? Refusals.of(status(List.of()), replies()) : Optional.empty();
     isRefused = refusal.isPresent();
     refusal.ifPresentOrElse(
         context::onRefused, () -> leader.ifPresent(own -> own.onStatus(status)));
   }
 
+  private boolean mayBeRefused() {
+    return hasVoters() && !isCaughtUp;
+  }
+
   private void updateMembers() {
-    members = context.members();
+    List<ClusterNode> seen = context.members();
+    members = seen.contains(self) ? seen : List.of();
     replies.keySet().retainAll(members);
   }
 
@@ -343,8 +327,12 @@ public final class Replica {
     return members;
   }
 
-  Settings settings() {
-    return settings;
+  int size() {
+    return size;
+  }
+
+  boolean hasVoters() {
+    return size != Voters.NONE;
   }
 
   /** Returns the latest status of each member that has replied. */

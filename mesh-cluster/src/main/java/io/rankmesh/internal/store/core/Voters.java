@@ -20,10 +20,16 @@ import java.util.stream.IntStream;
  * has promised the term that names it, and no node promises a term that undoes a replacement. So
  * every later majority knows that the lost store no longer counts, even if that store returns.
  *
- * @param size the number of control plane nodes
+ * @param size the number of control plane nodes of a standalone mesh, or {@link #NONE}
  * @param voters at most {@code size}
  */
 public record Voters(int size, List<Voter> voters) {
+  /**
+   * The number of voters in an application's cluster. No nodes are a majority of them, so a leader
+   * always needs all nodes, and the cluster's downing provider decides who these are.
+   */
+  public static final int NONE = 0;
+
   private static final Comparator<Voter> SUCCESSION =
       Comparator.comparing(Voter::since).thenComparingLong(voter -> voter.store().value());
 
@@ -79,11 +85,10 @@ public record Voters(int size, List<Voter> voters) {
 
   /**
    * Returns whether a leader that has replies from all nodes may continue without a majority of the
-   * {@link Voter}s. It may if no missing voter had its state on disk, as in a new or restored mesh.
+   * {@link Voter}s. It may if no voter is missing, as in a new or restored mesh.
    */
   boolean mayContinueWith(List<Status> nodes) {
-    return nodes.size() >= size
-        && missing(nodes).stream().noneMatch(voter -> voter.store().isDurable());
+    return nodes.size() >= size && missing(nodes).isEmpty();
   }
 
   /** Returns the voters whose stores are not among these nodes. */

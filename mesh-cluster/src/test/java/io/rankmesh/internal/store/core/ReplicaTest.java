@@ -26,8 +26,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A mesh of three nodes, and the mistakes of its operator. */
 class ReplicaTest {
@@ -124,7 +122,6 @@ class ReplicaTest {
 
     b.start();
     assertThat(names(takeOver(a).worlds())).containsExactly("new", "old");
-    assertThat(nodes.all).allMatch(node -> node.warnings.isEmpty());
   }
 
   @Test
@@ -221,7 +218,7 @@ class ReplicaTest {
   @Test
   @DisplayName("SA-19: after two restores, the store of the first one is refused")
   void anEarlierRestoreLoses() {
-    SimulatedNodes two = new SimulatedNodes(2, 1, true, false);
+    SimulatedNodes two = new SimulatedNodes(2, 1);
     Node earlier = two.all.get(0);
     Node later = two.all.get(1);
     restart(earlier, two.restored("first", LATER, List.of(world("on-a"))));
@@ -250,7 +247,6 @@ class ReplicaTest {
 
     assertThat(state.executionId()).isEqualTo("restored");
     assertThat(names(state.worlds())).containsExactly("kept");
-    assertThat(nodes.all).allMatch(node -> node.warnings.isEmpty());
   }
 
   @Test
@@ -271,7 +267,7 @@ class ReplicaTest {
   @Test
   @DisplayName("SA-19: a node beyond the number of nodes is refused, and so is a copied store")
   void furtherNodesAreRefused() {
-    SimulatedNodes three = new SimulatedNodes(3, 1, true, false);
+    SimulatedNodes three = new SimulatedNodes(3, 1);
     Node sole = three.all.get(0);
     sole.lead();
     three.settle(List.of(sole));
@@ -303,48 +299,6 @@ class ReplicaTest {
     assertThat(after.state()).isCompleted();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 3})
-  @DisplayName(
-      "SA-19: nodes without disks keep the state through a rolling restart, even a hasty one")
-  void survivesARollingRestartWithoutDisks(int size) {
-    SimulatedNodes embedded = new SimulatedNodes(3, size, false, true);
-    List<Node> all = embedded.all;
-    Leader before = all.get(0).lead();
-    embedded.settle();
-    before.save(List.of(world("kept")), Instant.EPOCH);
-    embedded.settle();
-    for (int index = 0; index < 3; index++) {
-      all.get(index).crash();
-      all.get((index + 1) % 3).lead();
-      embedded.settle();
-      all.get(index).start();
-      embedded.settle();
-    }
-    restart(all.get(0), Map.of());
-    restart(all.get(1), Map.of());
-
-    Leader after = all.get(2).lead();
-    embedded.settle();
-
-    assertThat(names(after.state().getNow(null).worlds())).containsExactly("kept");
-  }
-
-  @Test
-  @DisplayName("SA-19: among standbys, a voter that is cut off from most nodes can't save")
-  void aVoterNeedsMostStandbys() {
-    SimulatedNodes embedded = new SimulatedNodes(3, 1, false, true);
-    Leader voter = embedded.all.get(0).lead();
-    embedded.settle();
-
-    CompletableFuture<Void> save = voter.save(List.of(world("unheard")), Instant.EPOCH);
-    embedded.settle(embedded.all.subList(0, 1), embedded.all);
-
-    assertThat(save).isNotDone();
-    embedded.settle(embedded.all.subList(0, 2), embedded.all);
-    assertThat(save).isCompleted();
-  }
-
   @Test
   @DisplayName("SA-19: the log shows a takeover and a replacement, with their reasons")
   void logsItsDecisions() {
@@ -353,7 +307,7 @@ class ReplicaTest {
 
     assertThat(String.join("\n", a.log))
         .containsSubsequence("taking over", "has won term", "node-1 (new)", "has won term");
-    assertThat(b.log).last().asString().contains("caught up", "voter");
+    assertThat(b.log).last().asString().contains("caught up");
   }
 
   @Test

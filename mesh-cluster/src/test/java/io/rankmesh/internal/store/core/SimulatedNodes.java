@@ -29,8 +29,7 @@ final class SimulatedNodes {
 
   final List<Node> all;
   final List<Packet> network = new ArrayList<>();
-  final boolean hasDisks;
-  final boolean admitsStandbys;
+
   int configured;
   private long lastNumber;
 
@@ -45,7 +44,7 @@ final class SimulatedNodes {
     final Map<Integer, StoredData> disk = new TreeMap<>();
 
     final Set<ClusterNode> members = new LinkedHashSet<>();
-    final List<String> warnings = new ArrayList<>();
+
     private final Map<Integer, StoredData> unwritten = new TreeMap<>();
     private final List<Packet> replies = new ArrayList<>();
     ClusterNode id;
@@ -67,11 +66,10 @@ final class SimulatedNodes {
       id = new ClusterNode(address, ++lastNumber);
       members.clear();
       members.add(id);
-      if (!hasDisks) {
+      if (configured == Voters.NONE) {
         disk.clear();
       }
-      Replica.Settings settings = new Replica.Settings(configured, hasDisks, admitsStandbys);
-      replica = new Replica(id, List.copyOf(disk.values()), settings, this);
+      replica = new Replica(id, List.copyOf(disk.values()), configured, this);
       isRunning = true;
       isCaughtUp = false;
       isRefused = false;
@@ -140,11 +138,6 @@ final class SimulatedNodes {
     }
 
     @Override
-    public void warn(String text) {
-      warnings.add(text);
-    }
-
-    @Override
     public void onCaughtUp() {
       isCaughtUp = true;
     }
@@ -163,13 +156,14 @@ final class SimulatedNodes {
 
   /** Creates the nodes {@code node-0}, {@code node-1} and so on, and starts them. */
   SimulatedNodes(int count) {
-    this(count, count, true, false);
+    this(count, count);
   }
 
-  /** Starts {@code count} nodes of a mesh that is configured for {@code size}. */
-  SimulatedNodes(int count, int size, boolean hasDisks, boolean admitsStandbys) {
-    this.hasDisks = hasDisks;
-    this.admitsStandbys = admitsStandbys;
+  /**
+   * Starts {@code count} nodes of a mesh with {@code size} voters. Without voters, a restart
+   * empties a node.
+   */
+  SimulatedNodes(int count, int size) {
     all = IntStream.range(0, count).mapToObj(i -> new Node("node-" + i)).toList();
     configured = size;
     all.forEach(Node::start);
@@ -184,7 +178,7 @@ final class SimulatedNodes {
 
   /** Returns the files that a restore at this time writes for the first node of a new mesh. */
   Map<Integer, StoredData> restored(String mesh, Instant now, List<WorldRecord> worlds) {
-    StoredData.StoreId store = new StoredData.StoreId(++lastNumber, true);
+    StoredData.StoreId store = new StoredData.StoreId(++lastNumber);
     return Replica.firstStore(mesh, new Epoch(now.toEpochMilli() + 2), store, configured, worlds)
         .stream()
         .collect(Collectors.toMap(SimulatedNodes::fileOf, data -> data));

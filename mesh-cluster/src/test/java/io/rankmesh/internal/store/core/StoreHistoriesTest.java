@@ -19,7 +19,10 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Random histories of the store. {@code -Dmesh.store.seed=7} runs only that one. */
+/**
+ * Random histories of the store of a standalone mesh. {@code -Dmesh.store.seed=7} runs only that
+ * one.
+ */
 class StoreHistoriesTest {
   @Test
   @DisplayName("SA-19: an acknowledged change survives while one disk has it, or nothing goes on")
@@ -78,8 +81,8 @@ class StoreHistoriesTest {
     History(long seed) {
       random = new Random(new Random(seed).nextLong());
       int size = any(List.of(1, 3, 3, 3, 3, 3, 5));
-      boolean hasDisks = random.nextInt(4) > 0;
-      nodes = new SimulatedNodes(size, size, hasDisks, !hasDisks);
+
+      nodes = new SimulatedNodes(size);
       loss = any(List.of(0.0, 0.02, 0.2));
     }
 
@@ -166,9 +169,7 @@ class StoreHistoriesTest {
 
     private void restart(Node node) {
       int dice = random.nextInt(10);
-      if (!nodes.hasDisks) {
-        replaceDisk(node, "wiped", Map.of());
-      } else if (isForeign(node) ? dice < 9 : dice < 3 && mayLose(node)) {
+      if (isForeign(node) ? dice < 9 : dice < 3 && mayLose(node)) {
         removedDisks.put(node, Map.copyOf(node.disk));
         replaceDisk(node, "wiped", Map.of());
       } else if (dice == 3 && mayLose(node)) {
@@ -221,7 +222,7 @@ class StoreHistoriesTest {
     private void onState(Node node, StoredState state, Set<String> before) {
       events.add("epoch: " + state.epoch() + " of " + state.executionId() + " on " + node.address);
       mesh = state.executionId();
-      assertThat(epochs.add(mesh + state.epoch()) || !nodes.hasDisks).as("a new epoch").isTrue();
+      assertThat(epochs.add(mesh + state.epoch())).as("a new epoch").isTrue();
       Set<String> lost = new TreeSet<>(before);
       lost.retainAll(acknowledged);
       SimulatedNodes.names(state.worlds()).forEach(lost::remove);
@@ -264,7 +265,7 @@ class StoreHistoriesTest {
         if (isForeign(node) || node.isRefused) {
           crash(node);
         }
-        if (isForeign(node) || !(nodes.hasDisks || node.isRunning)) {
+        if (isForeign(node)) {
           replaceDisk(node, "wiped", Map.of());
         }
         if (!node.isRunning) {

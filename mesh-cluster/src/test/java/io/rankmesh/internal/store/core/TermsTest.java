@@ -218,31 +218,7 @@ class TermsTest {
         .containsOnlyOnce(
             "creating the new mesh %s, without worlds, because all control plane nodes have empty stores"
                 .formatted(promiseOf(b).mesh()));
-    assertThat(nodes.all).allMatch(node -> node.isCaughtUp && node.warnings.isEmpty());
-  }
-
-  @Test
-  @DisplayName(
-      "SA-19: a mesh without disks continues with one store of three, and warns of lost changes")
-  void warnsWhenItContinuesWithAMinority() {
-    SimulatedNodes embedded = new SimulatedNodes(3, 3, false, true);
-    Leader before = embedded.all.get(0).lead();
-    embedded.settle();
-    List<Node> lost = embedded.all.subList(0, 2);
-    CompletableFuture<Void> save = before.save(List.of(world("lost")), Instant.EPOCH);
-    embedded.deliverAll(lost);
-    assertThat(save).isCompleted();
-    lost.forEach(Node::crash);
-    lost.forEach(Node::start);
-
-    Node survivor = embedded.all.get(2);
-    Leader after = survivor.lead(LATER);
-    embedded.settle();
-
-    assertThat(after.state().getNow(null).executionId())
-        .isEqualTo(before.state().join().executionId());
-    assertThat(after.state().join().worlds()).isEmpty();
-    assertThat(survivor.warnings).singleElement().asString().contains("without the former stores");
+    assertThat(nodes.all).allMatch(node -> node.isCaughtUp);
   }
 
   @Test
@@ -257,16 +233,6 @@ class TermsTest {
     nodes.settle();
 
     assertThat(next.state()).isNotDone();
-  }
-
-  @Test
-  @DisplayName("SA-19: a standby with a disk warns that it has no vote")
-  void aDurableStandbyWarns() {
-    SimulatedNodes two = new SimulatedNodes(2, 1, true, true);
-    two.all.get(0).lead();
-    two.settle();
-
-    assertThat(two.all.get(1).warnings).singleElement().asString().contains("has no vote");
   }
 
   @Test
@@ -412,7 +378,7 @@ class TermsTest {
   @DisplayName(
       "SA-19: a node that has crashed in the middle of a write does not acknowledge it after its restart")
   void aTornWriteIsNotAcknowledged() {
-    SimulatedNodes four = new SimulatedNodes(4, 3, true, false);
+    SimulatedNodes four = new SimulatedNodes(4, 3);
     Node writer = four.all.get(0);
     Node rival = four.all.get(1);
     Node torn = four.all.get(2);

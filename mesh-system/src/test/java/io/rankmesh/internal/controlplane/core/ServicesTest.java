@@ -8,6 +8,7 @@ import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.Change.ChangeReply;
@@ -29,6 +30,7 @@ class ServicesTest {
 
   private final Scene scene = new Scene();
   private int starts;
+  private boolean awaitsDownedHosts;
 
   private void declares(String node, Shape shape, ProcIncarnation... running) {
     HostNode host = Given.poolHost(node);
@@ -36,7 +38,10 @@ class ServicesTest {
     scene.effectsOf(
         core -> {
           core.hosts().reported(host, procs, scene.now);
-          core.services().announced(host, procs, Map.of(TRAIN, shape));
+          core.services()
+              .announced(
+                  new HostMessage.Announcement(
+                      host, procs, Optional.empty(), Map.of(TRAIN, shape), awaitsDownedHosts));
         });
   }
 
@@ -135,6 +140,22 @@ class ServicesTest {
     scene.drain("b");
     hostsObey();
     assertThat(layout()).isIn("dddccc", "ddcdcc");
+  }
+
+  @Test
+  void ranksSpreadOnlyWhenNoHostIsJoining() {
+    join("1", "a");
+    scene.worlds.services().joining(Given.node("c"));
+    scene.worlds.services().joining(Given.node("lost"));
+    join("1", "b");
+    scene.removed("lost");
+    hostsObey();
+    assertThat(layout()).isEqualTo("aaaaaa");
+
+    scene.effectsOf(core -> core.services().expect(Given.node("c")));
+    hostsObey();
+
+    assertThat(layout()).contains("b");
   }
 
   @Test
@@ -244,6 +265,21 @@ class ServicesTest {
     hostsObey();
 
     assertThat(layout()).hasSize(6).contains("a", "b");
+  }
+
+  @Test
+  @DisplayName(
+      "SA-29: a new service waits while a host knows of a downed one that may still run it")
+  void waitsForDownedHosts() {
+    awaitsDownedHosts = true;
+    declares("a", SHAPE);
+    waitForDeclarationsEnds();
+    assertThat(scene.snapshots()).isEmpty();
+
+    awaitsDownedHosts = false;
+    declares("a", SHAPE);
+
+    assertThat(scene.snapshots()).hasSize(1);
   }
 
   @Test

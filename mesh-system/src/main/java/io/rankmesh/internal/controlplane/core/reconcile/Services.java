@@ -10,6 +10,7 @@ import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.WorldHosts.Target;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.RankGoal.Cause;
+import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
@@ -44,11 +45,17 @@ public final class Services {
   private final WorldAdmission admission;
   private final Shutdowns shutdowns;
 
+  /** The hosts that are not up yet. */
+  private final Set<ClusterNode> joining = new HashSet<>();
+
   /** The cluster members with the host role that have not announced themselves. */
   private final Set<ClusterNode> unannounced = new HashSet<>();
 
   /** The worlds of which each host still runs procs, although these worlds do not exist. */
   private final Map<ClusterNode, List<WorldId>> leftovers = new HashMap<>();
+
+  /** The hosts that know of a downed host that may still run ranks of a former mesh. */
+  private final Set<ClusterNode> witnesses = new HashSet<>();
 
   /** How long each service without a world has waited for further hosts. */
   private final Map<WorldId, Duration> waited = new HashMap<>();
@@ -59,18 +66,35 @@ public final class Services {
     this.shutdowns = shutdowns;
   }
 
+  /** Notes a host that is joining the cluster. */
+  public void joining(ClusterNode node) {
+    joining.add(node);
+  }
+
   /** Notes a host that is up, and will announce itself. */
   public void expect(ClusterNode node) {
     unannounced.add(node);
+    if (joining.remove(node)) {
+      state.hostUsable(); // a rebalance may have waited for it
+    }
   }
 
   /** Records the procs that a host runs, and the services that it has declared. */
-  public void announced(HostNode host, List<ProcIncarnations> procs, Map<WorldId, Shape> services) {
+  public void announced(HostMessage.Announcement announcement) {
+    HostNode host = announcement.host();
     unannounced.remove(host.clusterNode());
     leftovers.put(
         host.clusterNode(),
-        procs.stream().map(ProcIncarnations::world).filter(world -> !exists(world)).toList());
-    for (Map.Entry<WorldId, Shape> service : services.entrySet()) {
+        announcement.procs().stream()
+            .map(ProcIncarnations::world)
+            .filter(world -> !exists(world))
+            .toList());
+    if (announcement.awaitsDownedHosts()) {
+      witnesses.add(host.clusterNode());
+    } else {
+      witnesses.remove(host.clusterNode());
+    }
+    for (Map.Entry<WorldId, Shape> service : announcement.services().entrySet()) {
       if (state.hosts().declare(host, service.getKey(), service.getValue())) {
         state.hostUsable();
       }
@@ -80,7 +104,9 @@ public final class Services {
   /** Forgets a node that was removed from the cluster. */
   public void forget(ClusterNode node) {
     unannounced.remove(node);
+    joining.remove(node);
     leftovers.remove(node);
+    witnesses.remove(node);
     state.hostUsable(); // a rebalance may have waited for this node to leave
   }
 
@@ -128,6 +154,7 @@ public final class Services {
    */
   private boolean mayStillRun(WorldId service, Duration soFar) {
     return leftovers.values().stream().anyMatch(worlds -> worlds.contains(service))
+        || !witnesses.isEmpty()
         || (!unannounced.isEmpty() && soFar.compareTo(state.limits().toleratedSilence()) < 0)
         || unannounced.stream().anyMatch(state.hosts()::isUnreachable);
   }
@@ -169,7 +196,8 @@ public final class Services {
   void review(WorldState world, Instant now) {
     if (world.ranks().count(RankState.Running.class) == world.shape().size()) {
       // A leaving node may run this control plane, which could stop ranks and fail to start them.
-      if (!world.goal().isRestarting() && !state.hosts().isAnyNodeLeaving()) {
+      // A joining one may delay their start, because the store waits until it has caught up.
+      if (!world.goal().isRestarting() && !state.hosts().isAnyNodeLeaving() && joining.isEmpty()) {
         Map<Integer, Target> plan = Placement.ofRebalance(state, world);
         world.goal().outdate(world.ranks().get(RankSet.of(plan.keySet())), Cause.MOVE);
         plan.forEach(world.hosts()::reserve);
