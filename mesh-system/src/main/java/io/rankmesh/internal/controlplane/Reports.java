@@ -203,10 +203,11 @@ public final class Reports {
   public void onMember(MembershipEvent event) {
     if (event instanceof MembershipEvent.HostJoining joining) {
       worlds.hosts().expect(joining.node());
-      worlds.services().joining(joining.node());
+      worlds.services().postponeRebalance();
     } else if (event instanceof MembershipEvent.HostUp up) {
       worlds.hosts().expect(up.node());
       worlds.services().expect(up.node());
+      worlds.services().postponeRebalance();
       worlds.hosts().hasVersion(up.node(), up.version());
       Duration interval = setup.settings().announceInterval();
       polls.put(up.node(), new PollHost(up));

@@ -54,6 +54,7 @@ public record SystemSettings(
             in.positiveDurationOrAuto(EVICTION, AUTO_EVICTION),
             Settings.at(root, "mesh.client").duration("grace-period"),
             in.positiveDuration("advanced.retry-interval"),
+            in.positiveDuration("rebalance-delay"),
             in.integer("max-processes-per-host", 1, 100_000),
             in.positiveDuration("completed-world-retention"),
             in.positiveDurationOrAuto(

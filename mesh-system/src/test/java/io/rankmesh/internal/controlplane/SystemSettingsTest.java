@@ -27,6 +27,7 @@ class SystemSettingsTest {
                     Duration.ofSeconds(30),
                     Duration.ofSeconds(30),
                     Duration.ofSeconds(1),
+                    Duration.ofSeconds(10),
                     2_000,
                     Duration.ofHours(1),
                     Duration.ofSeconds(85),

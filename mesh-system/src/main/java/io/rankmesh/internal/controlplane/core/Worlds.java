@@ -288,6 +288,8 @@ public final class Worlds {
       shutdowns.deadlineExpired(deadline.world());
     } else if (deadline instanceof Deadline.Declarations) {
       services.deadlineExpired(deadline.world());
+    } else if (deadline instanceof Deadline.Rebalance) {
+      services.resumeRebalance();
     } else if (deadline instanceof Deadline.ProgramsKilled) {
       hosts.hold(deadline.world(), false);
     } else if (deadline.world().equals(WorldId.SYSTEM)) {

@@ -77,6 +77,7 @@ final class Scene {
           Duration.ofSeconds(30),
           Duration.ofSeconds(4),
           Duration.ofSeconds(1),
+          Duration.ofSeconds(10),
           2_000,
           Duration.ofHours(1),
           Duration.ofSeconds(55),

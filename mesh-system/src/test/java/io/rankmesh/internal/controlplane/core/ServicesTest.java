@@ -14,6 +14,7 @@ import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.Change.ChangeReply;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldRef;
 import java.util.List;
 import java.util.Map;
@@ -143,19 +144,21 @@ class ServicesTest {
   }
 
   @Test
-  void ranksSpreadOnlyWhenNoHostIsJoining() {
+  void eachRankMovesOnceWhenSeveralHostsJoin() {
+    Deadline deadline = new Deadline.Rebalance(WorldId.SYSTEM);
     join("1", "a");
-    scene.worlds.services().joining(Given.node("c"));
-    scene.worlds.services().joining(Given.node("lost"));
+    starts = 0;
+    scene.effectsOf(core -> core.services().postponeRebalance());
+    assertThat(scene.deadlines()).contains(deadline);
     join("1", "b");
-    scene.removed("lost");
-    hostsObey();
-    assertThat(layout()).isEqualTo("aaaaaa");
+    join("1", "c");
+    assertThat(starts).isZero();
 
-    scene.effectsOf(core -> core.services().expect(Given.node("c")));
+    scene.effectsOf(core -> core.deadlineExpired(deadline, scene.now));
     hostsObey();
 
-    assertThat(layout()).contains("b");
+    assertThat(layout()).contains("b", "c");
+    assertThat(starts).isEqualTo(4);
   }
 
   @Test

@@ -76,6 +76,7 @@ final class Times {
           Duration.ofMillis(EVICTION),
           Duration.ofSeconds(5),
           Duration.ofSeconds(1),
+          Duration.ofSeconds(10),
           2_000,
           Duration.ofHours(1),
           Duration.ofSeconds(55),

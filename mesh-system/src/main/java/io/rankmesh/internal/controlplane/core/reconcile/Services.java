@@ -45,9 +45,6 @@ public final class Services {
   private final WorldAdmission admission;
   private final Shutdowns shutdowns;
 
-  /** The hosts that are not up yet. */
-  private final Set<ClusterNode> joining = new HashSet<>();
-
   /** The cluster members with the host role that have not announced themselves. */
   private final Set<ClusterNode> unannounced = new HashSet<>();
 
@@ -60,23 +57,35 @@ public final class Services {
   /** How long each service without a world has waited for further hosts. */
   private final Map<WorldId, Duration> waited = new HashMap<>();
 
+  private boolean isRebalancePostponed;
+
   public Services(MeshState state, WorldAdmission admission, Shutdowns shutdowns) {
     this.state = state;
     this.admission = admission;
     this.shutdowns = shutdowns;
   }
 
-  /** Notes a host that is joining the cluster. */
-  public void joining(ClusterNode node) {
-    joining.add(node);
-  }
-
   /** Notes a host that is up, and will announce itself. */
   public void expect(ClusterNode node) {
     unannounced.add(node);
-    if (joining.remove(node)) {
-      state.hostUsable(); // a rebalance may have waited for it
-    }
+  }
+
+  /**
+   * Restarts the wait for a rebalance, because a host is joining or has come up. A rank that
+   * stopped now could start only when that node has caught up with the store, and might soon move
+   * again.
+   */
+  public void postponeRebalance() {
+    isRebalancePostponed = true;
+    state.emit(
+        new Effect.StartDeadline(
+            new Deadline.Rebalance(WorldId.SYSTEM), state.limits().rebalanceDelay()));
+  }
+
+  /** Handles the expiry of {@link Deadline.Rebalance}. */
+  public void resumeRebalance() {
+    isRebalancePostponed = false;
+    state.hostUsable();
   }
 
   /** Records the procs that a host runs, and the services that it has declared. */
@@ -104,7 +113,6 @@ public final class Services {
   /** Forgets a node that was removed from the cluster. */
   public void forget(ClusterNode node) {
     unannounced.remove(node);
-    joining.remove(node);
     leftovers.remove(node);
     witnesses.remove(node);
     state.hostUsable(); // a rebalance may have waited for this node to leave
@@ -196,8 +204,9 @@ public final class Services {
   void review(WorldState world, Instant now) {
     if (world.ranks().count(RankState.Running.class) == world.shape().size()) {
       // A leaving node may run this control plane, which could stop ranks and fail to start them.
-      // A joining one may delay their start, because the store waits until it has caught up.
-      if (!world.goal().isRestarting() && !state.hosts().isAnyNodeLeaving() && joining.isEmpty()) {
+      if (!world.goal().isRestarting()
+          && !state.hosts().isAnyNodeLeaving()
+          && !isRebalancePostponed) {
         Map<Integer, Target> plan = Placement.ofRebalance(state, world);
         world.goal().outdate(world.ranks().get(RankSet.of(plan.keySet())), Cause.MOVE);
         plan.forEach(world.hosts()::reserve);

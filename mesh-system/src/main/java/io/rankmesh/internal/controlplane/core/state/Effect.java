@@ -170,6 +170,9 @@ public sealed interface Effect {
     /** The end of a wait for further hosts to declare a new service. */
     record Declarations(WorldId world) implements Deadline {}
 
+    /** No further host has joined, so services may spread. The world is {@link WorldId#SYSTEM}. */
+    record Rebalance(WorldId world) implements Deadline {}
+
     /** The end of the wait for progress of a world's changes or, for {@code system}, of drains. */
     record Stalled(WorldId world) implements Deadline {}
   }

@@ -11,6 +11,7 @@ import java.time.Instant;
  * @param gracePeriod the grace period of a world that nobody has created
  * @param retry interval at which an expired deadline is checked again after a takeover, until hosts
  *     and procs have reported
+ * @param rebalanceDelay how long no host must have joined before services spread
  * @param processesPerHost how many procs of a world a host may run as separate processes
  * @param worldRetention how long a world is kept after all its programs have exited
  * @param changeTimeout how long a change may make no progress, apart from grace periods
@@ -23,6 +24,7 @@ public record Limits(
     Duration worldEviction,
     Duration gracePeriod,
     Duration retry,
+    Duration rebalanceDelay,
     int processesPerHost,
     Duration worldRetention,
     Duration changeTimeout,
