@@ -167,11 +167,28 @@ class RollingUpdateTest {
 
     Network.disconnect(kept, lost.address());
     get(lost.getWhenTerminated());
-    nodes.remove(lost);
+    nodes.remove(1);
 
     awaitEvenLayout();
     assertThat(starts).hasValue(RANKS / 2);
     assertThat(violations).isEmpty();
+  }
+
+  @Test
+  @DisplayName(
+      "SA-30: a newcomer gets the state while the control plane waits for the removal margin")
+  void aNewcomerCatchesUpDuringATakeover() {
+    ActorSystem<Void> downed = start(ReservedPorts.next(), 1, LONG_MARGIN);
+    ActorSystem<Void> successor = start(ReservedPorts.next(), 1, LONG_MARGIN);
+    get(Mesh.get(successor).whenUp());
+    downed.terminate();
+    get(downed.getWhenTerminated());
+    nodes.remove(0);
+
+    // A new process at its address downs the old one.
+    ActorSystem<Void> newcomer = start(downed.address().getPort().orElseThrow(), 1, LONG_MARGIN);
+
+    get(Mesh.get(newcomer).whenUp());
   }
 
   private ActorSystem<Void> start(int port, int version, String settings) {

@@ -103,6 +103,27 @@ class DeploymentTest {
   }
 
   @Test
+  void anIdleHandleFollowsAMoveAfterATakeover() {
+    String rareRenewals =
+        "mesh.client.advanced.subscription-renewal = 1h, mesh.system.subscription-timeout = 4h";
+    try (TestMesh own = TestMesh.start(2, rareRenewals)) {
+      Set<String> database = ConcurrentHashMap.newKeySet();
+      List<ActorSystem<?>> old = own.nodes();
+      old.forEach(node -> Index.init(node, database));
+      ActorMesh<Index.Command> busy = Index.init(own.system(), database);
+      get(busy.ask(Integer.class, Index.Count::new).barrier());
+      ActorMesh<Index.Command> idle = Index.init(own.join(), database);
+
+      for (ActorSystem<?> node : old) {
+        own.leave(node);
+        get(busy.ask(Integer.class, Index.Count::new).barrier());
+      }
+
+      get(idle.ask(Integer.class, Index.Count::new).barrier());
+    }
+  }
+
+  @Test
   void theFirstNodeCanLeaveAndThenTheLast() {
     try (TestMesh own = TestMesh.start()) {
       WorldId kept = own.world(WorldSpec.named("kept").withShape("slot=1").withRespawn()).id();

@@ -2,9 +2,18 @@ package io.rankmesh.internal.client;
 
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import akka.cluster.Cluster$;
+import akka.cluster.ClusterEvent;
+import akka.cluster.ClusterEvent.MemberEvent;
+import akka.cluster.ClusterEvent.MemberExited;
+import akka.cluster.ClusterEvent.MemberLeft;
+import akka.cluster.ClusterEvent.MemberRemoved;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.ServiceUnavailable;
@@ -34,6 +43,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +60,9 @@ public final class ServiceClient implements Outbox.Directory {
   private final WorldWatch watch;
   private final Links links;
   private final Outbox outbox;
+
+  /** The uids of the nodes that have left the cluster, but still have ranks in the cached world. */
+  private final Set<Long> departed = ConcurrentHashMap.newKeySet();
 
   private ServiceClient(ControlPlaneClient client, ServiceSpec<?> declaration) {
     this.declaration = declaration;
@@ -64,6 +79,7 @@ public final class ServiceClient implements Outbox.Directory {
     ServiceClient service = new ServiceClient(client, declaration);
     service.watch.add(service::onChange);
     service.watch.start();
+    service.cluster().ifPresent(service::followMembers);
     Outbox outbox = service.outbox;
 
     String task = "mesh-service-" + declaration.id();
@@ -76,6 +92,47 @@ public final class ServiceClient implements Outbox.Directory {
     shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), task, outbox::close);
     Futures.always(client.pending(), outbox::close);
     return service;
+  }
+
+  private Optional<Cluster> cluster() {
+    ActorSystem<?> system = watch.client().system();
+    return system.classicSystem().hasExtension(Cluster$.MODULE$)
+        ? Optional.of(Cluster.get(system))
+        : Optional.empty();
+  }
+
+  private void followMembers(Cluster cluster) {
+    ActorRef<MemberEvent> listener =
+        watch.client().start(Behaviors.<MemberEvent>receiveMessage(this::onMember), "members");
+    cluster.subscribe(
+        Adapter.toClassic(listener),
+        ClusterEvent.initialStateAsEvents(),
+        MemberLeft.class,
+        MemberExited.class,
+        MemberRemoved.class);
+  }
+
+  /**
+   * Holds the messages for the ranks of a node that has left. The cached world may miss their move,
+   * because a control plane that has just taken over does not know this subscriber yet.
+   */
+  private Behavior<MemberEvent> onMember(MemberEvent event) {
+    Set<Long> hosts =
+        watch
+            .state()
+            .ranks()
+            .flatMap(rank -> rank.live().stream())
+            .map(proc -> proc.incarnation().nodeUid())
+            .collect(Collectors.toSet());
+    long node = event.member().uniqueAddress().longUid();
+    departed.retainAll(hosts);
+    if (hosts.contains(node)) {
+      if (!(event instanceof MemberLeft)) {
+        departed.add(node);
+      }
+      refresh();
+    }
+    return Behaviors.same();
   }
 
   /** Returns the first declaration of the service on this node. */
@@ -121,6 +178,7 @@ public final class ServiceClient implements Outbox.Directory {
         .rank(rank)
         .live()
         .filter(any -> world.isCreated() && conflictWith(world).isEmpty())
+        .filter(proc -> !departed.contains(proc.incarnation().nodeUid()))
         .map(
             proc ->
                 new Outbox.Location(
@@ -139,12 +197,10 @@ public final class ServiceClient implements Outbox.Directory {
 
   /** Returns whether this node is a host, and its cluster has no other member. */
   private boolean isAlone() {
-    ActorSystem<?> system = watch.client().system();
-    if (!system.classicSystem().hasExtension(Cluster$.MODULE$)) {
-      return false;
-    }
-    Cluster cluster = Cluster.get(system);
-    return cluster.selfMember().hasRole(MeshRoles.HOST) && cluster.state().members().size() <= 1;
+    return cluster()
+        .filter(
+            own -> own.selfMember().hasRole(MeshRoles.HOST) && own.state().members().size() <= 1)
+        .isPresent();
   }
 
   @Override

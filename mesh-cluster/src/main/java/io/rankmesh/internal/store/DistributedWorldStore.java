@@ -98,9 +98,10 @@ public final class DistributedWorldStore implements WorldStore {
 
   @Override
   public CompletionStage<StoredState> takeOver() {
-    return Leases.get(system)
-        .whenPredecessorsStopped()
-        .thenCompose(stopped -> ask(ReplicaActor.TakeOver::new));
+    // Only the control plane waits for a downed predecessor. Newcomers need the state meanwhile.
+    return this.<StoredState>ask(ReplicaActor.TakeOver::new)
+        .thenCompose(
+            state -> Leases.get(system).whenPredecessorsStopped().thenApply(stopped -> state));
   }
 
   @Override

@@ -71,7 +71,7 @@ public record StoreSettings(
 
   private static void checkApplication(Config root, boolean hasDirectory) {
     String rule =
-        "only for a standalone mesh. In an application's cluster, which has its own downing provider,"
+        "only for a standalone mesh. In an application's cluster,"
             + " all members with the role mesh-system keep the state in memory. Remove the setting";
     if (hasDirectory) {
       throw invalid(

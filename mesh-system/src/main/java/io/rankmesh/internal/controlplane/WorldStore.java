@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Stores the state that the next control plane needs. A quorum of the control plane's nodes holds
- * it: a quorum in a standalone mesh, and all of them in an application's cluster.
+ * it: a majority in a standalone mesh, and all of them in an application's cluster.
  *
  * <p>Calls return immediately. The returned stages do not complete while no quorum is available.
  */

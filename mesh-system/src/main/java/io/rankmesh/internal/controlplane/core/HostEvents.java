@@ -115,7 +115,11 @@ public record HostEvents(
    * Handles a host whose node shuts down in order. Returns whether its restartable ranks have left.
    */
   public boolean leaving(ClusterNode node) {
-    return state.isRemoved(node) || drains.leave(node);
+    if (state.isRemoved(node)) {
+      return true;
+    }
+    services.leaving(node);
+    return drains.leave(node);
   }
 
   /** Handles a node that the failure detector reports as unreachable. */

@@ -286,6 +286,19 @@ class ServicesTest {
   }
 
   @Test
+  @DisplayName("SA-29: a new mesh waits for a host that was already leaving, and is never polled")
+  void waitsForALeavingHost() {
+    scene.leaves("b");
+    declares("a", SHAPE);
+    waitForDeclarationsEnds();
+    assertThat(scene.snapshots()).isEmpty();
+
+    scene.removed("b");
+
+    assertThat(scene.snapshots()).hasSize(1);
+  }
+
+  @Test
   void aHostThatNeverAnnouncesItselfDelaysANewServiceOnlyForTheToleratedSilence() {
     scene.worlds.services().expect(Given.node("b"));
     declares("a", SHAPE);

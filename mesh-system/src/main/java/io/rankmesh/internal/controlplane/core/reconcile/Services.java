@@ -70,6 +70,13 @@ public final class Services {
     unannounced.add(node);
   }
 
+  /** Notes a node that is leaving. Unless it has announced itself, it may be stopping any ranks. */
+  public void leaving(ClusterNode node) {
+    if (!leftovers.containsKey(node)) {
+      expect(node);
+    }
+  }
+
   /**
    * Restarts the wait for a rebalance, because a host is joining or has come up. A rank that
    * stopped now could start only when that node has caught up with the store, and might soon move
