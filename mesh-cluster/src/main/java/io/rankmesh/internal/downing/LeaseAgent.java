@@ -16,6 +16,7 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
+import io.rankmesh.internal.settings.DowningProviders;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.ProtocolMessage;
@@ -47,6 +48,7 @@ final class LeaseAgent {
   private final Consumer<Leases.State> publish;
   private final String self;
   private final boolean isStandalone;
+  private final long roundsPerLease;
   private final LeaseExpiry lease;
   private final ActorRef subscriber;
 
@@ -131,7 +133,8 @@ final class LeaseAgent {
     this.isServing = isServing;
     this.publish = publish;
     this.self = ClusterView.name(cluster.selfUniqueAddress());
-    this.isStandalone = cluster.downingProvider() instanceof MeshDowning;
+    this.isStandalone = DowningProviders.isOfMesh(system.settings().config());
+    this.roundsPerLease = settings.duration().dividedBy(settings.interval());
     this.lease = new LeaseExpiry(self, settings, System.nanoTime());
     this.ledger = new LeaseLedger(self);
     see(cluster.state());
@@ -232,8 +235,9 @@ final class LeaseAgent {
       cluster.sendCurrentClusterState(subscriber);
       return Behaviors.same();
     }
+    Members before = view.members();
     see(state);
-    if (!lease.isHeld(System.nanoTime())) {
+    if (!lease.isHeld(System.nanoTime()) && !view.members().equals(before)) {
       ask(); // a new host need not wait for the next round
     }
     return publish();
@@ -282,7 +286,9 @@ final class LeaseAgent {
     } else if (isMember() && !ledger.hasExited(self) && view.notDown().containsKey(request.node)) {
       ledger.confirmed(request.node, request.askedNs, request.extending);
       List<String> lostControlPlane =
-          view.members().controlPlane().stream().filter(this::isLost).toList();
+          missed.keySet().stream()
+              .filter(node -> isLost(node) && view.members().controlPlane().contains(node))
+              .toList();
       margin.confirmed(request.node, AwakeClock.nanos());
       send(system, sender, new Confirmed(request, self, settings, renews(), lostControlPlane));
     }
@@ -290,6 +296,7 @@ final class LeaseAgent {
   }
 
   private Behavior<Command> onConfirmed(Confirmed reply) {
+    long expiryNs = lease.expiryNs();
     Member sender = view.notDown().get(reply.sender);
     if (sender != null && reply.request.node.equals(self)) {
       missed.put(reply.sender, 0);
@@ -300,7 +307,8 @@ final class LeaseAgent {
         lease.confirmed(reply.sender, reply.request.askedNs, reply.settings, System.nanoTime());
       }
     }
-    return publish();
+    // Only the mesh's own downing provider needs to know who has replied.
+    return isStandalone || lease.expiryNs() != expiryNs ? publish() : Behaviors.same();
   }
 
   private Behavior<Command> onReleased(Released released) {
@@ -334,10 +342,7 @@ final class LeaseAgent {
    * unreachable, more than {@link #MISSED} missed replies suffice.
    */
   private boolean isLost(String node) {
-    long tolerated =
-        view.unreachable().contains(node)
-            ? MISSED
-            : settings.duration().dividedBy(settings.interval());
+    long tolerated = view.unreachable().contains(node) ? MISSED : roundsPerLease;
     return missed.getOrDefault(node, 0) > tolerated;
   }
 

@@ -95,7 +95,9 @@ final class LeaseExpiry {
     Set<String> side = new HashSet<>(confirmations.keySet());
     side.removeIf(node -> requireNonNull(confirmations.get(node)).askedNs - askedNs < 0);
     LeaseSettings strictest =
-        members.controlPlane().stream()
+        members.nodes().stream()
+            .filter(Members::isInControlPlane)
+            .map(Members.Node::name)
             .filter(side::contains)
             .map(node -> requireNonNull(confirmations.get(node)).settings)
             .reduce(own, LeaseSettings::atMost);

@@ -6,6 +6,8 @@ import io.rankmesh.internal.settings.DowningProviders;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.store.core.Voters;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * The settings of leases, derived from the cluster settings.
@@ -14,13 +16,22 @@ import java.time.Duration;
  * @param outage how long hosts may extend each other's leases without the control plane
  * @param majority how many control plane nodes must grant a lease, regardless of how many are
  *     members; those that have left may create another cluster
+ * @param longestInterval the most time between two renewals
  */
-public record LeaseSettings(Duration duration, Duration outage, int majority) {
+public record LeaseSettings(
+    Duration duration, Duration outage, int majority, Duration longestInterval) {
   private static final int RENEWALS = 10;
-  private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(1);
 
-  /** Covers the periodic tasks with which Akka detects, downs and removes a node. */
-  private static final Duration REMOVAL_TIME = Duration.ofSeconds(6);
+  /**
+   * Covers the periodic tasks with which Akka marks a node as unreachable, downs it and removes it.
+   */
+  private static final Duration REMOVAL_TIME = Duration.ofSeconds(3);
+
+  /** Creates the settings of a standalone mesh. */
+  public LeaseSettings(Duration duration, Duration outage, int majority) {
+    this(duration, outage, majority, DEFAULT_INTERVAL);
+  }
 
   /**
    * Reads the settings.
@@ -29,26 +40,34 @@ public record LeaseSettings(Duration duration, Duration outage, int majority) {
    */
   public static LeaseSettings from(Config config) {
     boolean isControlPlane = config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM);
+    int majority = isControlPlane ? Voters.majority(config.getInt("mesh.control-plane-nodes")) : 1;
+    Duration outage = Settings.at(config, "mesh").positiveDuration("tolerated-outage");
+    Config cluster = config.getConfig("akka.cluster");
+    Duration stableAfter = cluster.getDuration("split-brain-resolver.stable-after");
+    Duration silence =
+        cluster.getDuration("failure-detector.acceptable-heartbeat-pause").plus(stableAfter);
+    if (DowningProviders.isOfMesh(config)) {
+      return new LeaseSettings(silence, outage, majority);
+    }
+    Duration heartbeat =
+        Collections.max(
+            List.of(cluster.getDuration("failure-detector.heartbeat-interval"), DEFAULT_INTERVAL));
     return new LeaseSettings(
-        duration(config),
-        Settings.at(config, "mesh").positiveDuration("tolerated-outage"),
-        isControlPlane ? Voters.majority(config.getInt("mesh.control-plane-nodes")) : 1);
+        silence.plus(resolverDelay(stableAfter, heartbeat)), outage, majority, heartbeat);
   }
 
   /**
-   * Akka's resolver may keep a side that can't renew its leases until the other side is removed, so
-   * a lease must outlast that. The resolver decides after {@code stable-after}, or up to three
-   * quarters of it later if further nodes fall silent.
+   * Returns how much longer a lease lasts with Akka's resolver, which may keep a side that can't
+   * renew its leases until the other side is removed. The resolver decides up to three quarters of
+   * {@code stable-after} later if further nodes fall silent. One heartbeat interval each covers the
+   * age of the last renewal, the first missed heartbeat, and the wait for the next renewal.
    */
-  private static Duration duration(Config config) {
-    Duration stableAfter = config.getDuration("akka.cluster.split-brain-resolver.stable-after");
-    Duration silence =
-        config
-            .getDuration("akka.cluster.failure-detector.acceptable-heartbeat-pause")
-            .plus(stableAfter);
-    return DowningProviders.isOfMesh(config)
-        ? silence
-        : silence.plus(stableAfter.multipliedBy(3).dividedBy(4)).plus(REMOVAL_TIME);
+  private static Duration resolverDelay(Duration stableAfter, Duration heartbeat) {
+    return stableAfter
+        .multipliedBy(3)
+        .dividedBy(4)
+        .plus(heartbeat.multipliedBy(3))
+        .plus(REMOVAL_TIME);
   }
 
   /**
@@ -71,7 +90,7 @@ public record LeaseSettings(Duration duration, Duration outage, int majority) {
 
   /** Returns the interval between renewals. */
   Duration interval() {
-    return min(duration.dividedBy(RENEWALS), LONGEST_INTERVAL);
+    return min(duration.dividedBy(RENEWALS), longestInterval);
   }
 
   /**
@@ -82,7 +101,8 @@ public record LeaseSettings(Duration duration, Duration outage, int majority) {
     return new LeaseSettings(
         min(duration, other.duration),
         min(outage, other.outage),
-        Math.max(majority, other.majority));
+        Math.max(majority, other.majority),
+        longestInterval);
   }
 
   private static Duration min(Duration a, Duration b) {

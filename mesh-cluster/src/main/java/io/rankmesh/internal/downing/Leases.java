@@ -9,6 +9,7 @@ import akka.cluster.Cluster;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
 import io.rankmesh.internal.host.HostLease;
+import io.rankmesh.internal.settings.DowningProviders;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
@@ -78,7 +79,7 @@ public final class Leases implements Extension, HostLease {
     this.settings = LeaseSettings.from(system.settings().config());
     this.margin =
         new RemovalMargin(
-            cluster.downingProvider() instanceof MeshDowning
+            DowningProviders.isOfMesh(system.settings().config())
                 ? Duration.ZERO
                 : DurationConverters.toJava(cluster.downingProvider().downRemovalMargin()),
             settings.expiry(),

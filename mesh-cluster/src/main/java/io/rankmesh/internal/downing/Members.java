@@ -59,7 +59,7 @@ record Members(List<Node> nodes) {
    */
   boolean hasControlPlane(Set<String> side, int majority) {
     long inside = count(isUpIn(side).and(Node::isControlPlane));
-    return inside >= majority && 2 * inside > controlPlane().size();
+    return inside >= majority && 2 * inside > count(Members::isInControlPlane);
   }
 
   /** Returns whether these nodes include more than half of the hosts. */
@@ -91,7 +91,11 @@ record Members(List<Node> nodes) {
 
   /** Returns the control plane nodes among the {@link #admitted} members. */
   Set<String> controlPlane() {
-    return names(node -> node.isControlPlane && isAdmitted(node));
+    return names(Members::isInControlPlane);
+  }
+
+  static boolean isInControlPlane(Node node) {
+    return node.isControlPlane && isAdmitted(node);
   }
 
   /** Returns the names of the matching nodes, in order. */

@@ -84,7 +84,10 @@ public final class DistributedWorldStore implements WorldStore {
     }
   }
 
-  /** Lets a node that has only just joined catch up, because it may be the only one to stay. */
+  /**
+   * Delays this node's shutdown for a few seconds at most, until its leader has given the state to
+   * all members. A member that has just joined may be the only one that remains.
+   */
   private void flushBeforeLeaving() {
     Duration wait = ShutdownTimes.of(system).overtime();
     CoordinatedShutdown.get(system)

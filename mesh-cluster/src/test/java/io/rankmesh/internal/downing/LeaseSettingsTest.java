@@ -41,4 +41,16 @@ class LeaseSettingsTest {
   void outlastsTheResolver() {
     assertThat(LeaseSettings.from(ConfigFactory.defaultReference()).duration()).hasSeconds(44);
   }
+
+  @Test
+  @DisplayName("SA-30: less frequent heartbeats delay the resolver, so a lease lasts longer")
+  void followsTheHeartbeatsOfAnApplication() {
+    LeaseSettings settings =
+        LeaseSettings.from(
+            ConfigFactory.parseString("akka.cluster.failure-detector.heartbeat-interval = 4s")
+                .withFallback(ConfigFactory.defaultReference()));
+
+    assertThat(settings.duration()).hasSeconds(53);
+    assertThat(settings.interval()).hasSeconds(4);
+  }
 }

@@ -164,7 +164,7 @@ public final class Leader {
       return;
     }
     if (replica.members().isEmpty()) {
-      return; // this node is no member, and no quorum by itself
+      return; // a node that is not a member must not count itself as a quorum
     }
     if (meshes().size() == 1 && isSafe(known(), replies())) {
       reasonForTerm().ifPresent(this::begin);
@@ -206,7 +206,10 @@ public final class Leader {
     return all.stream()
         .filter(reply -> reply.mesh().map(List::of).orElse(meshes).equals(meshes))
         .filter(reply -> reply.size() == replica.size())
-        .filter(reply -> all.stream().noneMatch(other -> Refusals.isCopy(reply, other)))
+        .filter(
+            reply ->
+                !replica.hasVoters()
+                    || all.stream().noneMatch(other -> Refusals.isCopy(reply, other)))
         .toList();
   }
 
@@ -400,6 +403,17 @@ public final class Leader {
     return !hasResigned
         && !replica.members().isEmpty()
         && (won.isEmpty() || !won.equals(term) || !writes.isEmpty() || !awaited().isEmpty());
+  }
+
+  /**
+   * Returns the members to ask for their status. Where there are voters, any node may know of newer
+   * ones.
+   */
+  List<ClusterNode> toProbe() {
+    if (!isWaiting()) {
+      return List.of();
+    }
+    return replica.hasVoters() ? replica.members() : awaited();
   }
 
   /** Returns the members that owe this leader a reply. */

@@ -180,7 +180,7 @@ public final class Replica {
   }
 
   /**
-   * Asks all control plane nodes for their status, while this replica may still be refused or its
+   * Asks control plane nodes for their status, while this replica may still be refused or its
    * {@link Leader} needs replies. Call it periodically, because the replies make the leader repeat
    * lost requests.
    */
@@ -188,9 +188,9 @@ public final class Replica {
     updateMembers();
     if (!isRefused) {
       leader.ifPresent(Leader::onTick);
-      if (mayBeRefused() || leader.filter(Leader::isWaiting).isPresent()) {
-        members.forEach(node -> context.send(node, new Probe(self)));
-      }
+      List<ClusterNode> probed =
+          mayBeRefused() ? members : leader.map(Leader::toProbe).orElse(List.of());
+      probed.forEach(node -> context.send(node, new Probe(self)));
     }
   }
 

@@ -55,6 +55,15 @@ class ChangingMembersTest {
   }
 
   @Test
+  void aWaitingLeaderProbesOnlyTheSilentMember() {
+    nodes.settle();
+    save("new");
+    nodes.settle(List.of(a, newcomer), nodes.all);
+
+    assertThat(leader.toProbe()).containsExactly(b.id);
+  }
+
+  @Test
   @DisplayName("SA-30: a takeover asks every member, and one with the state suffices")
   void aTakeoverNeedsEveryMember() {
     List<Node> rest = List.of(b, newcomer);
@@ -89,7 +98,7 @@ class ChangingMembersTest {
   }
 
   @Test
-  @DisplayName("SA-30: a node that is no member acknowledges no change, and wins no term")
+  @DisplayName("SA-30: a node that is not a member acknowledges no change, and wins no term")
   void aRemovedNodeLeadsNobody() {
     for (List<Node> seen : List.of(List.of(b), List.<Node>of())) {
       CompletableFuture<Void> save = save("late");
@@ -104,7 +113,7 @@ class ChangingMembersTest {
   }
 
   @Test
-  @DisplayName("SA-30: a node that is no member stores nothing")
+  @DisplayName("SA-30: a node that is not a member stores nothing")
   void aRemovedNodeFollowsNobody() {
     b.members.remove(b.id);
 

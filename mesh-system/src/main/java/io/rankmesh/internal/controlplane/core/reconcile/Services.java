@@ -70,7 +70,10 @@ public final class Services {
     unannounced.add(node);
   }
 
-  /** Notes a node that is leaving. Unless it has announced itself, it may be stopping any ranks. */
+  /**
+   * Makes new services wait for a leaving node that has not reported its procs. It may still run
+   * their ranks for a former mesh.
+   */
   public void leaving(ClusterNode node) {
     if (!leftovers.containsKey(node)) {
       expect(node);
