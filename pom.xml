@@ -55,10 +55,11 @@
     <skipTests>false</skipTests>
     <!-- Small modules use one fork, because two of them are built at a time (.mvn/maven.config). -->
     <mesh.test.forks>2</mesh.test.forks>
-    <!-- These JVMs are short-lived, and spend much of their time loading classes. -->
+    <!-- These JVMs are short-lived, and spend much of their time loading classes.
+         Without the C2 compiler, the code cache would shrink to 48 MB, which the tests of a module can fill. -->
     <mesh.test.jvm>-Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:cds*=off
       -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
-      -XX:ActiveProcessorCount=${mesh.test.cores}</mesh.test.jvm>
+      -XX:ReservedCodeCacheSize=240m -XX:ActiveProcessorCount=${mesh.test.cores}</mesh.test.jvm>
     <!-- The JDK and Akka choose other thread pools with two cores than on the machines of users. -->
     <mesh.test.cores>8</mesh.test.cores>
     <mesh.test.agent/>
