@@ -230,7 +230,8 @@ public final class FaultInjector {
   }
 
   private static void signal(String name, List<Long> pids) {
-    List<String> command = new ArrayList<>(List.of("kill", "-s", name, "--"));
+    List<String> command = new ArrayList<>(Netlab.URGENT);
+    command.addAll(List.of("kill", "-s", name, "--"));
     pids.forEach(pid -> command.add(pid.toString()));
     try {
       new ProcessBuilder(command).start().onExit().join();

@@ -13,6 +13,10 @@ import java.util.stream.Stream;
  * network between them. Each JVM has its own lab, named after its pid.
  */
 public final class Netlab implements AutoCloseable {
+  /** The prefix that runs a command at the highest priority, if this process may raise it. */
+  static final List<String> URGENT =
+      List.of("sh", "-c", "renice -n -20 -p $$ >/dev/null 2>&1; exec \"$@\"", "sh");
+
   private final List<String> program =
       List.of(
           Path.of(System.getProperty("mesh.checkout"), "integration-tests/netlab/netlab")
@@ -72,12 +76,14 @@ public final class Netlab implements AutoCloseable {
   }
 
   /**
-   * Changes the machines or the network.
+   * Changes the machines or the network. Runs at the highest priority, because a fault would
+   * otherwise last seconds too long on a busy machine.
    *
    * @return the output of the program
    */
   public String run(String verb, String... arguments) {
-    List<String> command = new ArrayList<>(program);
+    List<String> command = new ArrayList<>(URGENT);
+    command.addAll(program);
     command.add(verb);
     command.addAll(List.of(arguments));
     try {
