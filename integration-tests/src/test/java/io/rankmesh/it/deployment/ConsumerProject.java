@@ -26,6 +26,7 @@ public final class ConsumerProject {
   static final String RESET_BY_EXITING_PEER =
       "Upstream failed, cause: StreamTcpException: The connection closed with error";
 
+  private static final String QUICK_START = "-XX:TieredStopAtLevel=1";
   private static final String VERSION = System.getProperty("mesh.version");
   private static final String SOURCES = "integration-tests/src/test/java/io/rankmesh/it/consumer";
   private static final List<String> MODULES =
@@ -184,7 +185,7 @@ public final class ConsumerProject {
         Program.start(
             checkout,
             Map.of(),
-            List.of(java(), "scripts/PekkoEdition.java", ".", edition.toString())));
+            List.of(java(), QUICK_START, "scripts/PekkoEdition.java", ".", edition.toString())));
     maven(
         edition,
         "-Dmaven.repo.local=" + System.getProperty("mesh.repository"),
@@ -229,7 +230,7 @@ public final class ConsumerProject {
   }
 
   private Program start(String... arguments) {
-    List<String> command = new ArrayList<>(List.of(java(), "-XX:TieredStopAtLevel=1"));
+    List<String> command = new ArrayList<>(List.of(java(), QUICK_START));
     command.addAll(Distribution.timeouts());
     command.addAll(List.of(arguments));
     return Program.start(directory, Map.of(), command);
@@ -244,8 +245,13 @@ public final class ConsumerProject {
     command.add(Path.of(System.getProperty("mesh.maven"), "bin/mvn").toString());
     command.add("-B");
     command.addAll(List.of(arguments));
-    await(
-        Program.start(directory, Map.of("JAVA_HOME", Distribution.javaHome().toString()), command));
+    Map<String, String> variables =
+        Map.of(
+            "JAVA_HOME",
+            Distribution.javaHome().toString(),
+            "MAVEN_OPTS",
+            QUICK_START + " " + System.getenv().getOrDefault("MAVEN_OPTS", ""));
+    await(Program.start(directory, variables, command));
   }
 
   private static void await(Program started) {
