@@ -235,10 +235,11 @@ final class LeaseAgent {
       cluster.sendCurrentClusterState(subscriber);
       return Behaviors.same();
     }
-    Members before = view.members();
+    ClusterView before = view;
     see(state);
-    if (!lease.isHeld(System.nanoTime()) && !view.members().equals(before)) {
-      ask(); // a new host need not wait for the next round
+    long nowNs = System.nanoTime();
+    if (!view.equals(before) && (!lease.isHeld(nowNs) || lease.needsHosts(nowNs))) {
+      ask(); // a host whose renewal is overdue need not wait for the next round
     }
     return publish();
   }

@@ -86,8 +86,8 @@ final class LeaseExpiry {
    * the host's lease if enough members have done so.
    *
    * @param askedNs when the host sent the request
-   * @param settings the member's settings; a lease never outlasts what a control plane node will
-   *     wait for
+   * @param settings the member's settings; a lease never outlasts what the control plane nodes that
+   *     grant it will wait for
    */
   void confirmed(String member, long askedNs, LeaseSettings settings, long nowNs) {
     confirmations.put(member, new Confirmation(askedNs, settings));

@@ -16,19 +16,17 @@ import java.util.List;
  * @param outage how long hosts may extend each other's leases without the control plane
  * @param majority how many control plane nodes must grant a lease, regardless of how many are
  *     members; those that have left may create another cluster
- * @param longestInterval the most time between two renewals
+ * @param longestInterval the most time between two renewals of this node's own lease
  */
 public record LeaseSettings(
     Duration duration, Duration outage, int majority, Duration longestInterval) {
   private static final int RENEWALS = 10;
   private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(1);
 
-  /**
-   * Covers the periodic tasks with which Akka marks a node as unreachable, downs it and removes it.
-   */
-  private static final Duration REMOVAL_TIME = Duration.ofSeconds(3);
+  /** Covers the periodic tasks with which Akka detects, downs and removes a node. */
+  private static final Duration REMOVAL_TIME = Duration.ofSeconds(6);
 
-  /** Creates the settings of a standalone mesh. */
+  /** Creates settings with at least one renewal per second. */
   public LeaseSettings(Duration duration, Duration outage, int majority) {
     this(duration, outage, majority, DEFAULT_INTERVAL);
   }
@@ -40,34 +38,36 @@ public record LeaseSettings(
    */
   public static LeaseSettings from(Config config) {
     boolean isControlPlane = config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM);
-    int majority = isControlPlane ? Voters.majority(config.getInt("mesh.control-plane-nodes")) : 1;
-    Duration outage = Settings.at(config, "mesh").positiveDuration("tolerated-outage");
-    Config cluster = config.getConfig("akka.cluster");
-    Duration stableAfter = cluster.getDuration("split-brain-resolver.stable-after");
-    Duration silence =
-        cluster.getDuration("failure-detector.acceptable-heartbeat-pause").plus(stableAfter);
-    if (DowningProviders.isOfMesh(config)) {
-      return new LeaseSettings(silence, outage, majority);
-    }
-    Duration heartbeat =
-        Collections.max(
-            List.of(cluster.getDuration("failure-detector.heartbeat-interval"), DEFAULT_INTERVAL));
     return new LeaseSettings(
-        silence.plus(resolverDelay(stableAfter, heartbeat)), outage, majority, heartbeat);
+        duration(config),
+        Settings.at(config, "mesh").positiveDuration("tolerated-outage"),
+        isControlPlane ? Voters.majority(config.getInt("mesh.control-plane-nodes")) : 1,
+        longestInterval(config));
   }
 
   /**
-   * Returns how much longer a lease lasts with Akka's resolver, which may keep a side that can't
-   * renew its leases until the other side is removed. The resolver decides up to three quarters of
-   * {@code stable-after} later if further nodes fall silent. One heartbeat interval each covers the
-   * age of the last renewal, the first missed heartbeat, and the wait for the next renewal.
+   * Akka's resolver may keep a side that can't renew its leases until the other side is removed, so
+   * a lease must outlast that. The resolver decides after {@code stable-after}, or up to three
+   * quarters of it later if further nodes fall silent.
    */
-  private static Duration resolverDelay(Duration stableAfter, Duration heartbeat) {
-    return stableAfter
-        .multipliedBy(3)
-        .dividedBy(4)
-        .plus(heartbeat.multipliedBy(3))
-        .plus(REMOVAL_TIME);
+  private static Duration duration(Config config) {
+    Duration stableAfter = config.getDuration("akka.cluster.split-brain-resolver.stable-after");
+    Duration silence =
+        config
+            .getDuration("akka.cluster.failure-detector.acceptable-heartbeat-pause")
+            .plus(stableAfter);
+    return DowningProviders.isOfMesh(config)
+        ? silence
+        : silence.plus(stableAfter.multipliedBy(3).dividedBy(4)).plus(REMOVAL_TIME);
+  }
+
+  /** An application that slows down Akka's heartbeats to save traffic also slows down renewals. */
+  private static Duration longestInterval(Config config) {
+    if (DowningProviders.isOfMesh(config)) {
+      return DEFAULT_INTERVAL;
+    }
+    Duration heartbeat = config.getDuration("akka.cluster.failure-detector.heartbeat-interval");
+    return Collections.max(List.of(heartbeat, DEFAULT_INTERVAL));
   }
 
   /**

@@ -43,14 +43,15 @@ class LeaseSettingsTest {
   }
 
   @Test
-  @DisplayName("SA-30: less frequent heartbeats delay the resolver, so a lease lasts longer")
+  @DisplayName(
+      "SA-30: slower heartbeats mean fewer renewals, but no longer lease than other nodes wait for")
   void followsTheHeartbeatsOfAnApplication() {
     LeaseSettings settings =
         LeaseSettings.from(
             ConfigFactory.parseString("akka.cluster.failure-detector.heartbeat-interval = 4s")
                 .withFallback(ConfigFactory.defaultReference()));
 
-    assertThat(settings.duration()).hasSeconds(53);
+    assertThat(settings.duration()).hasSeconds(44);
     assertThat(settings.interval()).hasSeconds(4);
   }
 }

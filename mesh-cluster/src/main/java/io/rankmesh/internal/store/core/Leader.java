@@ -406,8 +406,8 @@ public final class Leader {
   }
 
   /**
-   * Returns the members to ask for their status. Where there are voters, any node may know of newer
-   * ones.
+   * Returns the members to probe: those that owe a reply. In a standalone mesh, returns all,
+   * because any node may know of newer voters.
    */
   List<ClusterNode> toProbe() {
     if (!isWaiting()) {
