@@ -16,12 +16,13 @@ public final class Benchmarks implements Callable<Integer> {
     PEERS,
     CASTS,
     GROWTH,
-    SCALE
+    SCALE,
+    MEMBERS
   }
 
   @Parameters(
       paramLabel = "NAME",
-      description = "startup, recovery, peers, casts, growth or scale.")
+      description = "startup, recovery, peers, casts, growth, scale or members.")
   private Name name;
 
   @Option(
@@ -69,6 +70,7 @@ public final class Benchmarks implements Callable<Integer> {
       case CASTS -> MessagingBenchmarks.casts(results, jvms, procs);
       case GROWTH -> MessagingBenchmarks.growth(results);
       case SCALE -> ScaleBenchmark.run(results, procs);
+      case MEMBERS -> MembersBenchmark.run(results);
       case PEERS -> throw new AssertionError(name);
     }
     return 0;
