@@ -75,7 +75,7 @@ public final class Ask<R> {
    *     ActorMesh#at}
    */
   public CompletableFuture<R> one() {
-    return Callbacks.forCaller(requireOneMember().values().thenApply(values -> values.get(0)));
+    return requireOneMember().values(values -> values.get(0));
   }
 
   Ask<R> requireOneMember() {
@@ -89,15 +89,15 @@ public final class Ask<R> {
   /** Sends the request for an element of a stream. Its result fails unless every member replies. */
   <T> StreamWindow.Sent<T> sendAsElement(Function<ValueMesh<R>, T> result) {
     AtomicLong sizeBytes = new AtomicLong();
-    CompletableFuture<ValueMesh<R>> replies =
+    CompletableFuture<T> replies =
         new Ask<>(mesh, new AskMessages.Measured<>(messages, sizeBytes::set), timeout, idleTimeout)
-            .values();
-    return new StreamWindow.Sent<>(sizeBytes.get(), replies.thenApply(result));
+            .values(result);
+    return new StreamWindow.Sent<>(sizeBytes.get(), replies);
   }
 
   /** Collects the reply or failure of every member. */
   public CompletableFuture<Gathered<R>> gather() {
-    return Callbacks.forCaller(ask(ReplySink.gather(mesh.size())));
+    return ask(ReplySink.gather(mesh.size(), all -> all));
   }
 
   /**
@@ -108,7 +108,7 @@ public final class Ask<R> {
    * @return fails with any exception that the consumer throws
    */
   public CompletableFuture<Done> stream(ReplyConsumer<R> consumer) {
-    return Callbacks.forCaller(ask(ReplySink.stream(consumer)));
+    return ask(ReplySink.stream(consumer));
   }
 
   /**
@@ -124,7 +124,7 @@ public final class Ask<R> {
    * @return fails with any exception that {@code op} throws
    */
   public CompletableFuture<Reduced<R>> reduce(R identity, BinaryOperator<R> op) {
-    return Callbacks.forCaller(ask(ReplySink.reduce(identity, op)));
+    return ask(ReplySink.reduce(identity, op));
   }
 
   /**
@@ -134,18 +134,19 @@ public final class Ask<R> {
    *     members and the reasons.
    */
   public CompletableFuture<Done> barrier() {
-    return Callbacks.forCaller(values().thenApply(values -> Done.getInstance()));
+    return values(values -> Done.getInstance());
   }
 
-  private CompletableFuture<ValueMesh<R>> values() {
-    return ask(ReplySink.gather(mesh.size())).thenApply(Gathered::valuesOrThrow);
+  private <T> CompletableFuture<T> values(Function<ValueMesh<R>, T> result) {
+    return ask(ReplySink.gather(mesh.size(), all -> result.apply(all.valuesOrThrow())));
   }
 
   private <T> CompletableFuture<T> ask(ReplySink<R, T> sink) {
     return Gather.ask(
         mesh.world(),
+        Callbacks.threads(),
         new Gather.Request<>(
-            mesh.recipients(),
+            mesh.members,
             messages,
             timeout,
             idleTimeout.orElse(timeout),

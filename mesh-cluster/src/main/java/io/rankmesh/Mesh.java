@@ -249,7 +249,7 @@ public final class Mesh implements Extension, AutoCloseable {
    *
    * <p>Messages wait for a member that is starting, moving or restarting: an ask until its timeout,
    * and others for {@code mesh.link.delivery-timeout}. They then fail with {@link
-   * io.rankmesh.actor.FailureCause.ServiceUnavailable}. They fail at once, and an error is logged,
+   * io.rankmesh.actor.FailureCause.MemberUnavailable}. They fail at once, and an error is logged,
    * while the service runs with another shape.
    *
    * @param spec a further call with the same name keeps the behaviour and options of the first

@@ -20,14 +20,22 @@ import java.util.function.Consumer;
 public final class OwnedActorMesh<M> extends ActorMesh<M> {
   private final SupervisorHandle supervisor;
 
-  OwnedActorMesh(WorldClient world, Shared shared, Slice slice) {
+  OwnedActorMesh(WorldClient world, Shared shared, Slice slice, SupervisorHandle supervisor) {
     super(world, shared, slice);
-    this.supervisor = shared.supervisor().orElseThrow();
+    this.supervisor = supervisor;
   }
 
   @Override
   public OwnedActorMesh<M> withReturnHandler(Consumer<Undeliverable> handler) {
-    return new OwnedActorMesh<>(world(), sharedWith(handler), slice());
+    return new OwnedActorMesh<>(world(), sharedWith(handler), slice(), supervisor);
+  }
+
+  /**
+   * Stops the members, as {@link WorldSlice#stopActors} does, and ends their supervision. It never
+   * stops the actors of another spawn.
+   */
+  public CompletableFuture<StopReport> stop() {
+    return Callbacks.forCaller(supervisor.stop());
   }
 
   /**

@@ -7,10 +7,12 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.actor.ActorType;
 import io.rankmesh.internal.settings.MeshProps;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /**
  * Ties an actor mesh to its owner. The owner is notified when members fail, and the members are
@@ -59,13 +61,13 @@ public record Ownership(
   }
 
   /**
-   * Restarts a failed member on its rank, with the same parameters. The member restarts immediately
-   * if its proc is alive. If the proc is lost, the member restarts when the proc has been replaced,
-   * which requires a world with {@link WorldSpec#withRespawn()}. The member also restarts after a
-   * planned restart, move or drain, which is no failure.
+   * Restarts a failed member on its rank, while the messages of this node wait for it. The member
+   * restarts immediately if its proc is alive. If the proc is lost, the member restarts when the
+   * proc has been replaced, which requires a world with {@link WorldSpec#withRespawn()}. The member
+   * also restarts after a planned restart, move or drain, which is no failure.
    *
    * <p>The actor mesh fails if a member fails more than {@code mesh.client.max-restarts} times
-   * within {@code mesh.client.restart-window}.
+   * within {@code mesh.client.restart-window}. The loss of its proc does not count.
    */
   public static Ownership restartOnFailure() {
     return of(FailurePolicy.REPLACE_RANK, Optional.empty());
@@ -129,14 +131,9 @@ public record Ownership(
 
   /**
    * Returns a copy that calls the listener each time a member has been restarted, after a failure
-   * or a planned restart, move or drain. The new member has no state, and the messages of other
-   * senders may reach it before those of the listener.
-   *
-   * <pre>{@code
-   * ActorMesh<Command> workers = world.actors("worker", Command.class);
-   * Ownership.restartOnFailure()
-   *     .withReplacementListener(replaced -> workers.at(replaced.rank()).cast(new Init(state)));
-   * }</pre>
+   * or a planned restart, move or drain. The messages that have waited reach the new member before
+   * those of the listener, so restore its state {@linkplain WorldSlice#spawn(String, ActorType,
+   * Object, Ownership, IntFunction) through its parameters}.
    *
    * @param listener called like that of {@link #withFailureListener}
    */

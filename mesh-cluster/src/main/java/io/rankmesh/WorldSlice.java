@@ -5,13 +5,13 @@ import akka.actor.typed.ActorSystem;
 import akka.annotation.InternalApi;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.client.Rollouts;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.supervision.MemberSpawner;
-import io.rankmesh.internal.supervision.SupervisorHandle;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.topology.RankSet;
@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 
 /**
  * A subset of a world's ranks on which actors can be spawned. Thread-safe.
@@ -150,6 +151,33 @@ public sealed class WorldSlice permits World {
   /** Spawns an actor on every rank, with the given failure policy, owner, timeout and listeners. */
   public <M, P> CompletableFuture<OwnedActorMesh<M>> spawn(
       String name, ActorType<M, P> type, P params, Ownership ownership) {
+    return start(name, type, params, ownership, Optional.empty());
+  }
+
+  /**
+   * Spawns an actor on every rank, and gives a {@linkplain Ownership#restartOnFailure() restarted}
+   * member other parameters. Use them to restore its state, because the member gets them before any
+   * message.
+   *
+   * @param paramsOnRestart called with the member's rank in the world, before each attempt to
+   *     restart it, concurrently for different ranks. It may block, but must not wait for that
+   *     member. An exception counts as a failure of the member.
+   */
+  public <M, P> CompletableFuture<OwnedActorMesh<M>> spawn(
+      String name,
+      ActorType<M, P> type,
+      P params,
+      Ownership ownership,
+      IntFunction<P> paramsOnRestart) {
+    return start(name, type, params, ownership, Optional.of(paramsOnRestart));
+  }
+
+  private <M, P> CompletableFuture<OwnedActorMesh<M>> start(
+      String name,
+      ActorType<M, P> type,
+      P params,
+      Ownership ownership,
+      Optional<IntFunction<?>> paramsOnRestart) {
     Payload payload;
     try {
       payload = client.controlPlaneClient().codec().encode(params);
@@ -158,13 +186,20 @@ public sealed class WorldSlice permits World {
     }
     Optional<String> spawnId = Optional.of(UUID.randomUUID().toString());
     MemberSpawner spawner =
-        new MemberSpawner(client, slice, name, type.qualifiedName(), payload, ownership, spawnId);
+        new MemberSpawner(
+            client,
+            slice,
+            name,
+            type.qualifiedName(),
+            payload,
+            paramsOnRestart,
+            ownership,
+            spawnId);
     return Callbacks.forCaller(
         spawner
             .spawn()
             .thenApply(
-                supervisor ->
-                    new OwnedActorMesh<>(client, shared(name, Optional.of(supervisor)), slice)));
+                supervisor -> new OwnedActorMesh<>(client, shared(name), slice, supervisor)));
   }
 
   /**
@@ -214,11 +249,25 @@ public sealed class WorldSlice permits World {
    *     ({@link ActorMesh#withReturnHandler})
    */
   public <M> ActorMesh<M> actors(String name, Class<M> messages) {
-    return new ActorMesh<>(client, shared(name, Optional.empty()), slice);
+    return new ActorMesh<>(client, shared(name), slice);
   }
 
-  private ActorMesh.Shared shared(String name, Optional<SupervisorHandle> supervisor) {
-    return new ActorMesh.Shared(name, Links.get(system()).undelivered()::add, supervisor);
+  /**
+   * Stops the actors with this name on these ranks, whoever has spawned them. They first handle the
+   * messages that the caller has sent before. Those that have not stopped within {@code
+   * mesh.client.stop-timeout} are interrupted, and their remaining messages are returned. An actor
+   * that ignores the interrupt keeps running and is reported as such.
+   *
+   * @return the outcome for each actor
+   */
+  public CompletableFuture<StopReport> stopActors(String name) {
+    return Callbacks.forCaller(
+        new ActorCalls(client, name)
+            .stopReport(slice, client.settings().stopTimeout(), stop -> {}));
+  }
+
+  private ActorMesh.Shared shared(String name) {
+    return new ActorMesh.Shared(name, Links.get(system()).undelivered()::add, Runnable::run);
   }
 
   @Override

@@ -40,7 +40,7 @@ class ActorsByNameTest {
     spawn(world, "echo");
     assertThat(statuses(world)).hasSize(3).allMatch(new Status.Running()::equals);
 
-    assertThat(get(echo(world).stop()).ranks())
+    assertThat(get(world.stopActors("echo")).ranks())
         .isEqualTo(ValueMesh.filled(3, StopReport.Outcome.STOPPED));
     assertThat(statuses(world)).hasSize(3).allMatch(new Status.Stopped()::equals);
   }
@@ -51,7 +51,7 @@ class ActorsByNameTest {
     World world = create("some");
 
     spawn(world.slice("slot", Selection.parse("0..3:2")), "echo");
-    get(echo(world.at(2)).stop());
+    get(world.at(2).stopActors("echo"));
 
     assertThat(statuses(world))
         .containsExactly(new Status.Running(), new Status.NotExist(), new Status.Stopped());

@@ -13,7 +13,7 @@ final class Counter {
   static final ActorType<Message, Params> TYPE =
       ActorType.of("counter", Message.class, Params.class, Counter::create);
 
-  record Params() implements MeshSerializable {}
+  record Params(long total) implements MeshSerializable {}
 
   sealed interface Message extends MeshSerializable {}
 
@@ -24,7 +24,7 @@ final class Counter {
   record Where(ActorRef<String> replyTo) implements Message {}
 
   static Behavior<Message> create(SpawnContext where, Params params) {
-    AtomicLong total = new AtomicLong();
+    AtomicLong total = new AtomicLong(params.total());
     return Behaviors.receiveMessage(
         message -> {
           if (message instanceof Add add) {

@@ -147,7 +147,7 @@ class DeliveriesTest {
     stores.cast(chunk(1, 2_000_000));
     CompletableFuture<Done> behind = stores.deliver(chunk(2, 10));
 
-    stores.stop();
+    get(remote.world(world.id())).stopActors(name);
 
     assertThat(failure(behind, UndeliverableException.class).returned())
         .extracting(Undeliverable::cause)
@@ -187,7 +187,7 @@ class DeliveriesTest {
   @DisplayName("RT-6: a handler that throws stops neither the link nor the outcome")
   void aFailingHandlerStopsNothing() {
     ActorMesh<Message> stores = spawn(Node.OTHER);
-    get(stores.at(1).stop());
+    get(world.at(1).stopActors(name));
     stores =
         stores.withReturnHandler(
             message -> {
@@ -240,7 +240,7 @@ class DeliveriesTest {
   @DisplayName("a sink fails when an element is returned, unless its supervision resumes")
   void aSinkFailsWhenAnElementIsReturned() {
     ActorMesh<Message> stores = spawn(Node.OTHER);
-    get(stores.at(1).stop());
+    get(world.at(1).stopActors(name));
     Sink<Message, CompletionStage<Done>> resuming =
         stores
             .sink()
@@ -276,7 +276,7 @@ class DeliveriesTest {
   @DisplayName("a flow fails if a member does not reply")
   void aFlowFailsIfAMemberDoesNotReply() {
     ActorMesh<Message> stores = spawn(Node.OTHER);
-    get(stores.at(1).stop());
+    get(world.at(1).stopActors(name));
 
     assertThat(failure(put(stores, 10, 10), MeshException.class))
         .hasMessageContaining(member(1).toString());

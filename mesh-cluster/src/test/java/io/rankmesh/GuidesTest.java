@@ -8,6 +8,7 @@ import io.rankmesh.topology.WorldId;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -79,7 +80,7 @@ class GuidesTest {
   void restartsMatchTheGuide() {
     try (LocalMesh local = LocalMesh.start(Counter.TYPE)) {
       RespawnExample example = new RespawnExample();
-      ActorMesh<Counter.Message> counters = example.run(local.mesh());
+      ActorMesh<Counter.Message> counters = example.run(local.mesh(), Map.of(2, 100L));
       counters.cast(new Counter.Add(1));
       Waiting.get(counters.ask(Long.class, Counter.Total::new).barrier()); // all have received it
       counters = counters.withReturnHandler(back -> example.log.add("returned"));

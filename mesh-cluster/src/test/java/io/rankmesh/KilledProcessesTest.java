@@ -81,7 +81,7 @@ class KilledProcessesTest {
   void theMemberOfAKilledProcessIsRestarted() {
     World world = create(WorldSpec.named("phoenix").withShape("slot=2").withRespawn());
     Queue<MemberReplacement> replaced = new ConcurrentLinkedQueue<>();
-    ActorMesh<Command> mesh =
+    OwnedActorMesh<Command> mesh =
         spawn(world, Ownership.restartOnFailure().withReplacementListener(replaced::add));
     Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();
     mesh = mesh.withReturnHandler(returned::add);

@@ -95,8 +95,7 @@ class LostRanksTest {
   }
 
   @Test
-  @DisplayName(
-      "SA-14, RT-5: casts continue while a rank is restarted, and are returned only for that rank")
+  @DisplayName("SA-14, RT-5: casts continue while a rank is restarted, and wait for that rank")
   void castsContinueWhileARankIsRestarted() {
     WorldSpec spec = WorldSpec.named("gap").withShape("slot=3").withLocalProcs().withRespawn();
     World world = get(local.mesh().createWorld(spec));
@@ -123,9 +122,7 @@ class LostRanksTest {
     assertThat(heard.get(2)).isEqualTo(casts);
     int missed = casts.size() - heard.get(1).size();
     assertThat(heard.get(1)).isEqualTo(casts.subList(missed, casts.size())).contains("last");
-    assertThat(returned) // the previous actor may have handled the first ones
-        .hasSizeLessThanOrEqualTo(missed)
-        .allMatch(back -> back.destination().owner().toString().equals("gap[1].echo[0]"));
+    assertThat(returned).isEmpty();
     assertThat(get(mesh.member(1))).isNotEqualTo(before);
     assertThat(open).isNotDone();
     get(world.stop());

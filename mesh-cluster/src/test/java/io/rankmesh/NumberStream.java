@@ -130,20 +130,23 @@ final class NumberStream {
     return reports.stream().anyMatch(report -> report.incarnation() == incarnation);
   }
 
-  /** Asserts that each number was handled once and in order, or came back for a planned change. */
+  /**
+   * Asserts that each number was handled once and in order, or was sent by name and came back for a
+   * planned change.
+   */
   synchronized void assertComplete() {
     Waiting.until("all outcomes", () -> outcomes().count() >= sent && replies.size() == asked);
     assertThat(returned.stream().map(Undeliverable::cause).distinct())
         .allMatch(why -> why instanceof ProcLost lost && lost.isPlanned());
-    assertThat(replies.values().stream().filter(Reply.Failure.class::isInstance).distinct())
-        .allMatch(reply -> ((Reply.Failure<?>) reply).cause().isPlanned());
+    assertThat(returned).allMatch(back -> byName.get(((Numbered) back.message()).number()));
+    assertThat(replies.values()).noneMatch(Reply.Failure.class::isInstance);
     assertThat(outcomes().sorted().toArray()).isEqualTo(IntStream.range(0, sent).toArray());
     assertOrdered();
   }
 
   /**
-   * Reports of different incarnations may overtake each other, and a cast may overtake messages by
-   * name that wait for an address.
+   * Reports of different incarnations may overtake each other, and so may casts and messages by
+   * name, which wait for different things.
    */
   private void assertOrdered() {
     List<Report> all =
@@ -156,7 +159,7 @@ final class NumberStream {
           .as("%s: %s", ports, all.subList(Math.max(0, i - 3), Math.min(all.size(), i + 8)))
           .isGreaterThan(byName.get(number) ? lastByName : last);
       lastByName = byName.get(number) ? number : lastByName;
-      last = Math.max(last, number);
+      last = byName.get(number) ? last : number;
     }
   }
 }

@@ -159,7 +159,7 @@ class OwnedMeshTest {
     get(
         new ActorCalls(world.client(), name)
             .spawn(
-                ActorCalls.agents(world.client(), IntStream.range(0, world.shape().size())),
+                world.client().agents(IntStream.range(0, world.shape().size())),
                 world.slice(),
                 Echo.TYPE.name(),
                 world.client().controlPlaneClient().codec().encode(new Echo.Params(-1)),

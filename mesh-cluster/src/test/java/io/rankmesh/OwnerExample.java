@@ -16,9 +16,9 @@ final class OwnerExample {
         Ownership.continueOnFailure()
             .withFailureListener(failure -> log.add(failure.rank() + " " + failure.message()));
     OwnedActorMesh<Message> counters =
-        world.spawn("counter", Counter.TYPE, new Counter.Params(), ownership).join();
+        world.spawn("counter", Counter.TYPE, new Counter.Params(0), ownership).join();
 
-    counters.at(3).stop().join();
+    world.at(3).stopActors("counter").join();
     StatusMesh now = counters.status().join(); // ranks 0-2 Running, rank 3 Stopped
     StopReport report = counters.stop().join(); // ranks 0-2 stopped, rank 3 was not running
     return List.of(now.toString(), report.toString());

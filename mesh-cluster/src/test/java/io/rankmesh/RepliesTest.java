@@ -113,7 +113,7 @@ class RepliesTest {
     SAME,
     OTHER;
 
-    ActorMesh<Message> spawn() {
+    OwnedActorMesh<Message> spawn() {
       World world = this == SAME ? worldHere : worldThere;
       return get(world.spawn("oracle" + NAMES.incrementAndGet(), TYPE, ""));
     }
@@ -245,11 +245,11 @@ class RepliesTest {
         .hasMessageContaining("cannot add arrays");
   }
 
-  @Test
+  @ParameterizedTest
+  @EnumSource
   @DisplayName("a member may modify its reply after sending it, also in a reduction")
-  void aReplyIsCopiedWhenItIsSent() {
-    Ask<double[]> ask =
-        new Caller(Node.OTHER, Form.RECORD).ask(double[].class, Answer.REUSED_BUFFER, 1);
+  void aReplyIsCopiedWhenItIsSent(Node node) {
+    Ask<double[]> ask = new Caller(node, Form.RECORD).ask(double[].class, Answer.REUSED_BUFFER, 1);
 
     assertThat(get(ask.reduce(new double[0], RepliesTest::add)).valueOrThrow())
         .containsExactly(RANKS);
@@ -269,7 +269,7 @@ class RepliesTest {
   @Test
   @DisplayName("an ask that gets no reply times out while casts flow to the same members")
   void otherTrafficDoesNotExtendATimeout() {
-    ActorMesh<Message> oracles = Node.OTHER.spawn();
+    OwnedActorMesh<Message> oracles = Node.OTHER.spawn();
     CompletableFuture<Gathered<Object>> silent =
         oracles
             .ask(Object.class, replyTo -> new Question(Answer.NONE, new double[0], replyTo))
@@ -306,7 +306,7 @@ class RepliesTest {
   @Test
   @DisplayName("a stop does not overtake large casts to the same actors")
   void aStopFollowsLargeCasts() {
-    ActorMesh<Message> oracles = Node.OTHER.spawn();
+    OwnedActorMesh<Message> oracles = Node.OTHER.spawn();
     Note note = new Note(new double[LARGE]);
 
     for (int i = 0; i < 10; i++) {

@@ -21,6 +21,7 @@ import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.client.RankLocations;
 import io.rankmesh.internal.client.WorldScript;
 import io.rankmesh.internal.messaging.Cast;
+import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.SliceName;
@@ -93,7 +94,7 @@ class RequestedRestartsTest {
   }
 
   @Test
-  @DisplayName("SA-26, RT-5: casts are delivered or returned while a rank moves")
+  @DisplayName("SA-26, RT-5: casts wait while a rank moves")
   void castsContinueWhileARankMoves() {
     WorldSpec spec = WorldSpec.named("moving").withShape("host=2,slot=2").withLocalProcs();
     World world = get(local.mesh().createWorld(spec));
@@ -125,9 +126,7 @@ class RequestedRestartsTest {
     assertThat(heard.subList(0, 3)).allMatch(casts::equals);
     int missed = casts.size() - heard.get(3).size();
     assertThat(heard.get(3)).isEqualTo(casts.subList(missed, casts.size())).contains("last");
-    assertThat(returned) // the previous actor may have handled the first ones
-        .hasSizeLessThanOrEqualTo(missed)
-        .allMatch(back -> back.destination().owner().toString().equals("moving[3].echo[0]"));
+    assertThat(returned).isEmpty();
     get(world.stop());
   }
 
@@ -253,11 +252,15 @@ class RequestedRestartsTest {
         get(world.spawn("late", Question.TYPE, "", Ownership.restartOnFailure()));
     var reply = mesh.ask(String.class, replyTo -> new Question(new byte[1 << 20], replyTo)).one();
     Runnable release = get(Question.RELEASE);
-    Question probe = new Question(new byte[0], local.system().ignoreRef());
+    Ask<String> probe =
+        mesh.ask(String.class, to -> new Question(new byte[0], to))
+            .withTimeout(Duration.ofMillis(1));
 
     var restart = world.restart();
-    Waiting.until(
-        "a closed inbox", () -> get(mesh.deliver(probe).handle((done, back) -> back != null)));
+    Waiting.untilAsserted(
+        () ->
+            assertThatThrownBy(() -> get(probe.one()))
+                .hasMessageContaining("could not be delivered"));
     release.run();
 
     assertThat(get(reply)).isEqualTo("late");
@@ -283,7 +286,9 @@ class RequestedRestartsTest {
 
     var sent =
         Cast.ofAll(
-                world.client().router(), view.group("echo", world.slice()), new Echo.Remember(""))
+                world.client().router(),
+                Receivers.of(view, world.id(), "echo", world.slice()),
+                new Echo.Remember(""))
             .deliver(returned::add, Runnable::run);
 
     assertThatThrownBy(() -> get(sent)).hasMessageContaining("partial[1]");

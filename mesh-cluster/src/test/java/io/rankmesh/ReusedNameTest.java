@@ -40,7 +40,7 @@ class ReusedNameTest {
     assertTerminated(old.spawn("other", Echo.TYPE, new Echo.Params(-1)));
     ActorMesh<Echo.Command> stale = old.actors("echo", Echo.Command.class);
     assertThatThrownBy(() -> get(stale.deliver(new Echo.Remember("stale")))).isNotNull();
-    get(stale.stop());
+    get(old.stopActors("echo"));
 
     assertThat(get(echo.ask(Echo.Heard.class, Echo.Recall::new).gather()).valuesOrThrow().values())
         .extracting(Echo.Heard::texts)

@@ -17,7 +17,7 @@ final class SlicesExample {
   /** Returns the results of the asks, in order. */
   List<Object> run(World world) {
     // The world has the shape rack=2,host=2,gpu=4, and so the ranks 0 to 15.
-    ActorMesh<Message> all = world.spawn("counter", Counter.TYPE, new Counter.Params()).join();
+    ActorMesh<Message> all = world.spawn("counter", Counter.TYPE, new Counter.Params(0)).join();
     all = all.withReturnHandler(back -> log.add(back.destination() + ": " + back.cause()));
     ActorMesh<Message> even = all.slice("gpu", Selection.range(0, 4, 2)); // ranks 0, 2, 4, ... 14
     ActorMesh<Message> two = even.slice("rack", 1).slice("gpu", 1); // ranks 10 and 14

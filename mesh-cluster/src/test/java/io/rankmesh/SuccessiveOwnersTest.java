@@ -68,6 +68,7 @@ class SuccessiveOwnersTest {
             "echo",
             Echo.TYPE.name(),
             encodedParams(),
+            Optional.empty(),
             restartOnFailure(),
             Optional.of("an earlier spawn"));
     long incarnation = world.client().locations().proc(0).orElseThrow().incarnation().number();
@@ -89,7 +90,7 @@ class SuccessiveOwnersTest {
     get(
         new ActorCalls(world.client(), "echo", Optional.of("a killed owner"))
             .spawn(
-                ActorCalls.agents(world.client(), world.slice().baseRanks()),
+                world.client().agents(world.slice().baseRanks()),
                 world.slice(),
                 Echo.TYPE.name(),
                 encodedParams(),

@@ -247,7 +247,7 @@ class WorldTest {
   @DisplayName("PA-5: stopping a mesh returns a result for each rank and frees the name")
   void aStoppedMeshFreesItsName() {
     World world = create("again", "slot=2");
-    ActorMesh<Command> first = spawn(world);
+    OwnedActorMesh<Command> first = spawn(world);
     assertThat(get(first.stop())).hasToString("ranks 0-1 stopped");
     assertThat(recall(spawn(world)).failures()).isEmpty();
   }
@@ -300,7 +300,7 @@ class WorldTest {
     return get(local.mesh().createWorld(WorldSpec.named(name).withShape(shape)));
   }
 
-  private static ActorMesh<Command> spawn(World world) {
+  private static OwnedActorMesh<Command> spawn(World world) {
     return get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));
   }
 

@@ -250,6 +250,12 @@ class ApplicationThreadsTest {
             CALLBACK,
             probe -> restart(restart.withReplacementListener(probe::pass))),
         blocks(
+            "parameters",
+            CALLBACK,
+            probe ->
+                get(world.at(0).spawn("restored", ECHO, "", restart, rank -> probe.pass("")))
+                    .cast(new Ping(true, ping.replyTo()))),
+        blocks(
             "output",
             OUTPUT,
             probe -> mesh.admin().output(SliceName.all(program.id()), 1, true, probe::pass)),

@@ -194,7 +194,7 @@ class HangingRanksTest {
     WorldSpec spec = WorldSpec.named("ended").withShape("slot=2");
     ActorMesh<Command> actors = ask(spec, Way.NOT_AT_ALL, "");
 
-    Waiting.get(actors.at(1).stop());
+    Waiting.get(Waiting.get(local.mesh().world(spec.id())).at(1).stopActors(actors.name()));
 
     assertThat(stacks(spec).activities())
         .map(RankActivity::activity)

@@ -259,7 +259,7 @@ class AsyncCommunicatorTest {
   void separatesSpawns() {
     ActorMesh<Command> first = spawn(world, "twice");
     assertThat(sums(first)).containsOnly("6");
-    get(first.slice("slot", Selection.range(2, 4)).stop());
+    get(world.slice("slot", Selection.range(2, 4)).stopActors("twice"));
 
     assertThat(sums(spawn(world.slice("slot", Selection.range(2, 4)), "twice"))).containsOnly("5");
     assertThat(sums(first.slice("slot", Selection.range(0, 2))))

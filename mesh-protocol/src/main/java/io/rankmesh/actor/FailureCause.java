@@ -20,7 +20,7 @@ public sealed interface FailureCause {
   }
 
   /**
-   * The actor has terminated.
+   * The actor has terminated, before or after it had begun to handle the message.
    *
    * @param how continues a sentence about the actor, such as {@code failed: ...}
    */
@@ -158,12 +158,12 @@ public sealed interface FailureCause {
   }
 
   /**
-   * The member of a service could not take the message in time. The message was certainly not
-   * delivered, so it is safe to send it again.
+   * A member that was starting, moving or restarting could not take the message in time. The
+   * message was certainly not delivered, so it is safe to send it again.
    *
-   * @param why what the rank is waiting for, or why this node can't use the service
+   * @param why what the rank is waiting for, or why the message can't wait any longer
    */
-  record ServiceUnavailable(String why) implements FailureCause {
+  record MemberUnavailable(String why) implements FailureCause {
     @Override
     public String toString() {
       return why;

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A subset of the ranks of a shape, selected by one position, a range or a list along each
@@ -27,6 +28,7 @@ public final class Slice {
   private final Shape base;
   private final Shape shape;
   private final Axis[] axes;
+  private @Nullable String text; // computed on first use, because each cast sends it
 
   private Slice(Shape base, Axis[] axes) {
     this.base = base;
@@ -251,7 +253,12 @@ public final class Slice {
    */
   @JsonValue
   public String text() {
-    return isAll() ? base.toString() : base + "[" + this + "]";
+    String known = text;
+    if (known == null) {
+      known = isAll() ? base.toString() : base + "[" + this + "]";
+      text = known;
+    }
+    return known;
   }
 
   @Override

@@ -21,7 +21,7 @@ import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.FailureCause;
-import io.rankmesh.actor.FailureCause.ServiceUnavailable;
+import io.rankmesh.actor.FailureCause.MemberUnavailable;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.actor.Undeliverable;
@@ -112,7 +112,7 @@ class ServiceTest {
     assertThat(
             failureOf(
                 service.at(1).ask(String.class, to -> new Note("expired")).withTimeout(BRIEFLY)))
-        .isInstanceOf(ServiceUnavailable.class);
+        .isInstanceOf(MemberUnavailable.class);
     var ofEach = service.at(1).askEach(String.class, (rank, to) -> new Where(to)).one();
     List<Undeliverable> returned = new CopyOnWriteArrayList<>();
     ActorMesh<Command> first = service.at(0).withReturnHandler(returned::add);
@@ -192,7 +192,7 @@ class ServiceTest {
         .asString()
         .contains("part=3", "part=2");
     assertThatThrownBy(() -> declare(mesh.system(), "shaped", "2")).hasMessageContaining("part=3");
-    assertThatThrownBy(() -> get(service.stop())).hasMessageContaining("service shaped");
+
     assertThat(versions(service)).containsExactly("1", "1");
   }
 

@@ -34,7 +34,7 @@ public final class RestartedDriver {
 
       ActorMesh<Message> previous = world.actors("tally", Message.class);
       report(previous);
-      previous.stop().join();
+      world.stopActors("tally").join();
 
       Ownership ownership = Ownership.restartOnFailure().withOwnerTimeout(Duration.ofMinutes(10));
       OwnedActorMesh<Message> tallies = world.spawn("tally", TYPE, new Params(), ownership).join();

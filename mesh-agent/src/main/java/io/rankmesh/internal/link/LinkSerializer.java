@@ -45,6 +45,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * Serializes the frames and acks of links. Payloads are copied once, between their array and
@@ -57,7 +59,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer {
   private static final int IDENTIFIER = 7370619;
   private static final String FRAME = "F4";
-  private static final String ACK = "A3";
+  private static final String ACK = "A4";
   private static final int FIRST_SIZE = 64 * 1024;
 
   // The kind of a chunk and the flags of its message header, which share one byte.
@@ -83,13 +85,29 @@ public final class LinkSerializer extends SerializerWithStringManifest
   private static final int PROC_LOST = 5;
   private static final int OWNER_TIMED_OUT = 6;
   private static final int NODE_REMOVED = 7;
+  private static final int ACTOR_TERMINATED = 8;
 
   /** Maximum total length of the errors in a part of an ack, so that it fits into a frame. */
   private static final int ERROR_CHARACTERS = 8 * 1024;
 
   private static final int ERROR_MAX = 2000;
 
+  // Parsing these would take longer than reading the rest of a small message.
+  private static final Function<String, Slice> SLICES = cached(Slice::parse);
+  private static final Function<String, ActorId> SENDERS = cached(ActorId::parse);
+  private static final int MAX_CACHED = 4096;
+
   public LinkSerializer(ExtendedActorSystem system) {}
+
+  private static <T> Function<String, T> cached(Function<String, T> parser) {
+    Map<String, T> cache = new ConcurrentHashMap<>();
+    return text -> {
+      if (cache.size() > MAX_CACHED) {
+        cache.clear();
+      }
+      return cache.computeIfAbsent(text, parser);
+    };
+  }
 
   @Override
   public int identifier() {
@@ -276,7 +294,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
         (flags & NAMES_TYPE) != 0
             ? Optional.of(new PayloadType(in.integer(), in.text()))
             : Optional.empty(),
-        (flags & NAMES_SENDER) != 0 ? Optional.of(ActorId.parse(in.text())) : Optional.empty(),
+        (flags & NAMES_SENDER) != 0 ? Optional.of(SENDERS.apply(in.text())) : Optional.empty(),
         (flags & HAS_HEADERS) != 0 ? Optional.of(readHeaders(in)) : Optional.empty(),
         (flags & AWAITED) != 0);
   }
@@ -284,7 +302,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
   private static Headers readHeaders(WireBuffer in) {
     return new Headers(
         readLabels(in),
-        in.optional(() -> Slice.parse(in.text())),
+        in.optional(() -> SLICES.apply(in.text())),
         in.optional(() -> readReplyAddress(in)),
         in.optional(in::text));
   }
@@ -305,7 +323,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
     for (int left = in.count(); left > 0; left--) {
       headers.put(in.text(), in.text());
     }
-    return new Labels(headers);
+    return headers.isEmpty() ? Labels.none() : new Labels(headers);
   }
 
   private static void write(AckMessage message, WireBuffer out) {
@@ -406,6 +424,9 @@ public final class LinkSerializer extends SerializerWithStringManifest
     } else if (reason instanceof NodeRemoved removed) {
       out.octet(NODE_REMOVED);
       out.text(removed.node());
+    } else if (reason instanceof FailureCause.ActorTerminated ended) {
+      out.octet(ACTOR_TERMINATED);
+      out.text(cut(ended.how(), errorMax));
     } else {
       throw new IllegalArgumentException("receivers do not report this reason: " + reason);
     }
@@ -434,7 +455,9 @@ public final class LinkSerializer extends SerializerWithStringManifest
     if (kind == NODE_REMOVED) {
       return new NodeRemoved(in.text());
     }
-
+    if (kind == ACTOR_TERMINATED) {
+      return new FailureCause.ActorTerminated(in.text());
+    }
     throw new IllegalArgumentException("unsupported reason kind: " + kind);
   }
 

@@ -1,7 +1,5 @@
 package io.rankmesh.internal.messaging;
 
-import static java.util.Objects.requireNonNull;
-
 import akka.Done;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.error.Throwables;
@@ -18,29 +16,27 @@ import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
 
 /**
  * Serialized messages for many receivers, ready to be sent as one envelope for each. Receivers on
- * this node get the message object itself, unless they are members of a service.
+ * this node get the message object itself, unless it has had to wait.
  */
 public final class Cast {
   private final Router router;
   private final Receivers receivers;
-  private final Map<Integer, Message> ofRank = new HashMap<>();
-  private @Nullable Message ofAll; // null if each receiver has its own message
+  private final List<Message> messages =
+      new ArrayList<>(); // one for all receivers, or one for each
   private long payloadBytes;
-  private Optional<SentRequests> sent = Optional.empty();
-  private Outbox.Bodies onOtherNode = (rank, node) -> Optional.empty();
+  private Outbox.Bodies onOtherNode = (position, node) -> Optional.empty();
 
   /** The two bodies of a message: one for receivers on this node, and one for all others. */
   private record Message(MessageBody here, MessageBody elsewhere) {}
@@ -57,7 +53,7 @@ public final class Cast {
    */
   public static Cast ofAll(Router router, Receivers receivers, Object message) {
     Cast cast = new Cast(router, receivers);
-    cast.ofAll = cast.add(message, router.codec.encode(message));
+    cast.add(message, router.codec.encode(message));
     return cast;
   }
 
@@ -65,17 +61,17 @@ public final class Cast {
    * Serializes a message for each receiver. Messages often differ only in a small part, such as the
    * reply reference, so consecutive messages share their large arrays if these are equal.
    *
-   * @param messageOf creates a message from the rank in the world
+   * @param messageOf creates a message from the position of its receiver
    * @throws IllegalArgumentException as {@link #ofAll}
    */
   public static Cast ofEach(Router router, Receivers receivers, IntFunction<?> messageOf) {
     Cast cast = new Cast(router, receivers);
     Payload last = null;
-    for (int rank : receivers.ranks().toArray()) {
-      Object message = messageOf.apply(rank);
+    for (int position = 0; position < receivers.size(); position++) {
+      Object message = messageOf.apply(position);
       Payload own = router.codec.encode(message);
       last = last == null ? own : own.sharingAttachmentsWith(last);
-      cast.ofRank.put(rank, cast.add(message, last));
+      cast.add(message, last);
     }
     return cast;
   }
@@ -83,41 +79,29 @@ public final class Cast {
   /**
    * Serializes a message for each receiver that is valid only on the receiver's node.
    *
-   * @param messageOf creates a message from the rank in the world and the address of its node. It
-   *     is called again if the rank of a service moves before the message is delivered.
+   * @param messageOf creates a message from the position of its receiver and the address of its
+   *     node. It is called again if the rank moves before the message is delivered.
    * @throws IllegalArgumentException as {@link #ofAll}
    */
   public static Cast ofEachNode(
       Router router, Receivers receivers, BiFunction<Integer, String, ?> messageOf) {
-    Map<Integer, String> nodes = new HashMap<>();
-    receivers
-        .byRoute()
-        .forEach(
-            (route, targets) ->
-                targets.stream()
-                    .map(Receivers::rankOf)
-                    .forEach(
-                        rank -> nodes.put(rank, route.nodeOf(rank).orElse(router.links.self()))));
-    Cast cast =
-        ofEach(router, receivers, rank -> messageOf.apply(rank, requireNonNull(nodes.get(rank))));
+    String[] nodes = new String[receivers.size()];
+    Arrays.setAll(nodes, position -> receivers.node(position).orElse(router.links.self()));
+    Cast cast = ofEach(router, receivers, position -> messageOf.apply(position, nodes[position]));
     cast.onOtherNode =
-        (rank, node) ->
-            node.equals(nodes.get(rank))
+        (position, node) ->
+            node.equals(nodes[position])
                 ? Optional.empty()
-                : Optional.of(router.serialize(messageOf.apply(rank, node)));
+                : Optional.of(router.serialize(messageOf.apply(position, node)));
     return cast;
   }
 
-  private Message add(Object message, Payload payload) {
+  private void add(Object message, Payload payload) {
     payloadBytes += payload.size();
-    return new Message(
-        MessageBody.serialized(message.getClass(), payload, same -> message),
-        router.body(message.getClass(), payload));
-  }
-
-  /** Lets the outbox of a service record which envelopes it has sent. Call it before sending. */
-  public void recordIn(SentRequests requests) {
-    sent = Optional.of(requests);
+    messages.add(
+        new Message(
+            MessageBody.serialized(message.getClass(), payload, same -> message),
+            router.body(message.getClass(), payload)));
   }
 
   /** Returns the memory that the envelopes need until their outcome, in bytes. */
@@ -125,9 +109,15 @@ public final class Cast {
     return payloadBytes + (long) SendMemory.ENVELOPE_BYTES * receivers.size();
   }
 
-  /** Returns the size of the payloads to all nodes together. */
+  /**
+   * Returns the size of the payloads to all nodes together. A payload that fits into a frame counts
+   * once.
+   */
   public long transferBytes() {
-    return ofAll == null ? payloadBytes : payloadBytes * receivers.byRoute().size();
+    return messages.size() > 1 || payloadBytes <= router.links.settings().frameBytes()
+        ? payloadBytes
+        : payloadBytes
+            * IntStream.range(0, receivers.size()).mapToObj(receivers::node).distinct().count();
   }
 
   /**
@@ -152,30 +142,34 @@ public final class Cast {
     return outcome.future();
   }
 
-  /** Sends the envelopes. They are requests if {@code replyTo} is present. */
-  public void send(ActorId sender, Optional<ReplyAddress> replyTo, Outgoing.Listener listener) {
+  /**
+   * Sends the envelopes, and returns their receipts by position. They are requests if {@code
+   * replyTo} is present.
+   */
+  public List<Receipt> send(
+      ActorId sender, Optional<ReplyAddress> replyTo, Outgoing.Listener listener) {
     Headers headers = new Headers(Labels.none(), receivers.slice(), replyTo, Optional.empty());
-    Outgoing last = null;
-    for (Map.Entry<Route, List<Target>> group : receivers.byRoute().entrySet()) {
-      boolean isHere = router.isHere(group.getKey());
-      List<Outgoing> messages = new ArrayList<>(group.getValue().size());
-      for (Target target : group.getValue()) {
-        Message message =
-            ofAll == null ? requireNonNull(ofRank.get(Receivers.rankOf(target))) : ofAll;
-        MessageBody body = isHere ? message.here() : message.elsewhere();
-        last =
-            ofAll == null || last == null
-                ? new Outgoing(
-                    new MessageEnvelope(sender, target.port(), body, headers), target, listener)
-                : last.copyFor(target, body);
-        messages.add(last);
-      }
-      if (group.getKey() instanceof Route.ToService service) {
-        service.outbox().post(messages, onOtherNode, sent);
-      } else {
-        router.send(group.getKey(), messages);
-      }
+    List<Outgoing> envelopes = new ArrayList<>(receivers.size());
+    for (Target target : receivers.inboxes()) {
+      int position = envelopes.size();
+      envelopes.add(
+          position < messages.size()
+              ? new Outgoing(
+                  new MessageEnvelope(
+                      sender, target.port(), messages.get(position).elsewhere(), headers),
+                  target,
+                  listener)
+              : envelopes.get(0).copyFor(target));
     }
+    // A waiting message lets go of its object, because the limits on memory count only payloads.
+    return router.outbox().post(receivers, envelopes, this::bodyOn, onOtherNode);
+  }
+
+  private Optional<MessageBody> bodyOn(int position, String node) {
+    Optional<MessageBody> other = onOtherNode.on(position, node);
+    return other.isEmpty() && node.equals(router.links.self())
+        ? Optional.of(messages.get(messages.size() == 1 ? 0 : position).here())
+        : other;
   }
 
   /**

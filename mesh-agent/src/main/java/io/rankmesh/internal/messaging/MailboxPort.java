@@ -1,16 +1,36 @@
 package io.rankmesh.internal.messaging;
 
+import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.CannotDeserialize;
+import io.rankmesh.actor.Ports.CastPoint;
+import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc;
+import io.rankmesh.internal.link.core.InboundPort;
+import io.rankmesh.internal.link.core.Inbox;
+import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.protocol.routing.AskFailure;
+import io.rankmesh.protocol.routing.MessageBody;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
 
-/** A port that puts its messages into the mailbox of an actor. Thread-safe. */
-public final class MailboxPort extends Port {
+/**
+ * A port that puts its messages into the mailbox of an actor. Thread-safe.
+ *
+ * <p>A link keeps the envelopes from other nodes until their handling begins. The port keeps the
+ * envelopes from this node, and returns them to their senders when it closes.
+ */
+public final class MailboxPort implements InboundPort {
+  private final Router router;
+  private final Queue<FromHere> waiting = new ConcurrentLinkedQueue<>();
   private final PortId id;
   private final Class<?> messages;
   private final Kind kind;
@@ -39,17 +59,45 @@ public final class MailboxPort extends Port {
       Class<?> messages,
       ActorRef<?> receiver,
       Kind kind) {
-    super(router);
+    this.router = router;
     this.proc = proc;
     this.id = id;
     this.messages = messages;
     this.receiver = receiver.unsafeUpcast();
     this.kind = kind;
-    this.requests = router.requests().new OfPort();
+    this.requests = router.requests().new OfPort(id.owner());
   }
 
   @Override
-  protected Optional<FailureCause> accept(Arrival arrival) {
+  public MessageBody read(Payload payload) {
+    return MessageBody.of(router.codec.consume(payload, Object.class));
+  }
+
+  @Override
+  public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox) {
+    return offer(new FromLink(envelope, inbox));
+  }
+
+  /** Accepts an envelope from this node, or returns it to its sender. */
+  void receive(Outgoing message) {
+    FromHere arrival = new FromHere(message);
+    waiting.add(arrival);
+    Optional<FailureCause> refusal = offer(arrival);
+    if (refusal.isPresent() && arrival.claim()) {
+      message.returned(refusal.get());
+    }
+  }
+
+  private Optional<FailureCause> offer(Arrival arrival) {
+    try {
+      Optional<FailureCause> closed = whyClosed();
+      return closed.isPresent() ? closed : accept(arrival);
+    } catch (IllegalArgumentException e) {
+      return Optional.of(new CannotDeserialize(String.valueOf(e.getMessage())));
+    }
+  }
+
+  private Optional<FailureCause> accept(Arrival arrival) {
     Class<?> type = arrival.content().getClass();
     if (!messages.isAssignableFrom(type)) {
       return Optional.of(
@@ -108,7 +156,9 @@ public final class MailboxPort extends Port {
    */
   public void close(Optional<String> failure) {
     isClosed = true;
-    returnWaiting();
+    for (FromHere left = waiting.poll(); left != null; left = waiting.poll()) {
+      left.outgoing.returned(whyClosed().orElseThrow());
+    }
     unread.clear();
     requests.failAll(cause(failure));
   }
@@ -116,7 +166,7 @@ public final class MailboxPort extends Port {
   private FailureCause cause(Optional<String> failure) {
     Optional<FailureCause> planned = failure.isEmpty() ? proc.refusal(id) : Optional.empty();
     return planned.orElseGet(
-        () -> new FailureCause.ActorTerminated(failure.orElse("has terminated")));
+        () -> failure.map(FailureCause.ActorTerminated::new).orElse(AskFailure.STOPPED));
   }
 
   @Override
@@ -127,5 +177,134 @@ public final class MailboxPort extends Port {
   @Override
   public Optional<FailureCause> whyClosed() {
     return isClosed ? Optional.of(proc.missing(id)) : proc.refusal(id);
+  }
+
+  /** An envelope that has reached its port, and waits for its handler. */
+  abstract static class Arrival extends Delivery implements DeadLetterSuppression {
+    private final MessageEnvelope envelope;
+    private @Nullable Object content;
+    private @Nullable Queue<Arrival> keptIn;
+    OpenRequests.@Nullable Request request; // null unless the envelope has a reply address
+
+    private Arrival(MessageEnvelope envelope) {
+      this.envelope = envelope;
+    }
+
+    final MessageEnvelope envelope() {
+      return envelope;
+    }
+
+    /**
+     * Returns the message as it was sent. Deserializes it first if it is still serialized, as after
+     * waiting for an address.
+     */
+    final Object content() {
+      if (content == null) {
+        content = envelope.body().message();
+      }
+      return content;
+    }
+
+    /** Returns true if the message may be handled now. Call {@link #confirm} afterwards. */
+    abstract boolean claim();
+
+    /** Reports the outcome to a sender on this node. */
+    void confirm() {}
+
+    /**
+     * Returns the current time on the sender's {@link AwakeClock}, or a later one: a pause of the
+     * sender's JVM counts until the sender has resumed.
+     */
+    abstract long senderNanos();
+
+    /** Adds this envelope to a queue, which it leaves when its actor takes it from the mailbox. */
+    final void keepIn(Queue<Arrival> queue) {
+      keptIn = queue;
+      queue.add(this);
+    }
+
+    @Override
+    public final boolean dropIfExpired() {
+      return request != null && request.closeIfExpired(senderNanos());
+    }
+
+    @Override
+    public final boolean begin() {
+      if (keptIn != null) {
+        keptIn.remove(this);
+      }
+      boolean begins = claim();
+      if (request != null) {
+        request.onDequeued(begins);
+      }
+      if (begins) {
+        confirm();
+      }
+      return begins;
+    }
+
+    @Override
+    public final Object message() {
+      return request == null ? content() : request.withReplyReference(content());
+    }
+
+    @Override
+    public final Labels headers() {
+      return envelope.headers().labels();
+    }
+
+    @Override
+    public final Optional<CastPoint> cast() {
+      int rank = envelope.destination().owner().owner().rank().value();
+      return envelope.headers().cast().map(slice -> new CastPoint(slice, slice.rankOf(rank)));
+    }
+
+    @Override
+    public final String toString() {
+      return "delivery of " + envelope.body();
+    }
+  }
+
+  private static final class FromLink extends Arrival {
+    private final Inbox inbox;
+
+    FromLink(MessageEnvelope envelope, Inbox inbox) {
+      super(envelope);
+      this.inbox = inbox;
+    }
+
+    @Override
+    boolean claim() {
+      return inbox.begin(System.nanoTime());
+    }
+
+    @Override
+    long senderNanos() {
+      return inbox.senderTime(System.nanoTime());
+    }
+  }
+
+  private final class FromHere extends Arrival {
+    private final Outgoing outgoing;
+
+    FromHere(Outgoing outgoing) {
+      super(outgoing.envelope());
+      this.outgoing = outgoing;
+    }
+
+    @Override
+    boolean claim() {
+      return waiting.remove(this); // fast, because the envelope is usually near the head
+    }
+
+    @Override
+    void confirm() {
+      outgoing.begun();
+    }
+
+    @Override
+    long senderNanos() {
+      return AwakeClock.nanos();
+    }
   }
 }

@@ -6,6 +6,8 @@ import akka.pattern.StatusReply;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.admin.WorldStacks.AskProgress;
 import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.link.core.InboundPort;
+import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.time.AwakeClock;
@@ -20,7 +22,10 @@ import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.WorldId;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.RecordComponent;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +35,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The requests that the actors of a node have received and not answered. Each has its own reply
@@ -51,6 +57,22 @@ public final class OpenRequests {
    * through another actor.
    */
   private static final Duration LAST_REPLY = Duration.ofMillis(100);
+
+  /** Whether a class is a string, a number or a flat record of those. */
+  private static final ClassValue<Boolean> IS_IMMUTABLE =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+          Stream<Class<?>> parts =
+              type.isRecord()
+                  ? Arrays.stream(type.getRecordComponents()).map(RecordComponent::getType)
+                  : Stream.of(type);
+          return parts.allMatch(
+              part ->
+                  part == String.class
+                      || MethodType.methodType(part).unwrap().returnType().isPrimitive());
+        }
+      };
 
   private final Router router;
   private final ReplyRefs refs;
@@ -79,9 +101,19 @@ public final class OpenRequests {
     private final Set<Request> open = ConcurrentHashMap.newKeySet();
     private volatile long sweptAt = AwakeClock.nanos();
     private volatile boolean hasReplied;
+    private final Target replies;
+
+    OfPort(ActorId actor) {
+      // Replies have their own lanes, so that they never wait for the actors of the caller's node.
+      replies =
+          new Target(
+              REPLIES,
+              Target.FOR_REPLIES,
+              "replies of " + Target.lane(actor.world(), actor.name()));
+    }
 
     /** Registers a request that has arrived, and forgets those that have timed out. */
-    Request open(Port.Arrival arrival) {
+    Request open(MailboxPort.Arrival arrival) {
       long now = AwakeClock.nanos();
       if (now - sweptAt > LATE) {
         sweptAt = now;
@@ -141,7 +173,7 @@ public final class OpenRequests {
     private final AtomicBoolean isSettled = new AtomicBoolean();
     private volatile boolean hasBegun;
 
-    private Request(OfPort port, Port.Arrival arrival, long now) {
+    private Request(OfPort port, MailboxPort.Arrival arrival, long now) {
       MessageEnvelope envelope = arrival.envelope();
       this.port = port;
       this.actor = envelope.destination().owner();
@@ -219,23 +251,28 @@ public final class OpenRequests {
       }
       port.hasReplied = true;
       ask.onReply(rank, now);
+      Object value;
       MessageBody body;
       try {
-        body = router.serialize(withoutStatus(reply));
+        value = withoutStatus(reply);
+        body = router.serialize(value);
       } catch (RuntimeException | Error e) { // such as an OutOfMemoryError
         report(AskFailure.invalid(rank, e));
+        return;
+      }
+      if (replyTo.node().equals(router.links.self())) {
+        boolean needsNoCopy =
+            IS_IMMUTABLE.get(value.getClass()) && router.codec.hasDecoded(value.getClass());
+        refs.tell(
+            replyTo.ask(),
+            MessageEnvelope.of(actor, REPLIES, needsNoCopy ? MessageBody.of(value) : body));
         return;
       }
       Headers headers =
           new Headers(
               Labels.none(), Optional.empty(), Optional.empty(), Optional.of(replyTo.ask()));
-      // Replies have their own lanes, so that they never wait for the actors of the caller's node.
-      String lane = "replies of " + Target.lane(actor.world(), actor.name());
       Outgoing message =
-          new Outgoing(
-              new MessageEnvelope(actor, REPLIES, body, headers),
-              new Target(REPLIES, Target.FOR_REPLIES, lane),
-              this);
+          new Outgoing(new MessageEnvelope(actor, REPLIES, body, headers), port.replies, this);
       router.send(new Route.ToNode(replyTo.node()), List.of(message));
     }
 
@@ -277,20 +314,16 @@ public final class OpenRequests {
   }
 
   /** Passes replies to the asks of this node, which deserialize them. Drops late replies. */
-  private final class ReplyPort extends Port {
-    ReplyPort() {
-      super(OpenRequests.this.router);
-    }
-
+  private final class ReplyPort implements InboundPort {
     @Override
     public MessageBody read(Payload payload) {
       return router.body(Object.class, payload);
     }
 
     @Override
-    protected Optional<FailureCause> accept(Arrival reply) {
-      if (reply.begin()) {
-        reply.envelope().headers().inReplyTo().ifPresent(ask -> refs.tell(ask, reply.envelope()));
+    public Optional<FailureCause> receive(MessageEnvelope reply, Inbox inbox) {
+      if (inbox.begin(System.nanoTime())) {
+        reply.headers().inReplyTo().ifPresent(ask -> refs.tell(ask, reply));
       }
       return Optional.empty();
     }

@@ -2,269 +2,372 @@ package io.rankmesh.internal.messaging;
 
 import akka.Done;
 import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.MemberUnavailable;
+import io.rankmesh.actor.FailureCause.SenderTerminated;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.SerialExecutor;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.Outgoing;
-import io.rankmesh.internal.messaging.RankQueue.Attempt;
+import io.rankmesh.internal.messaging.Directory.Location;
+import io.rankmesh.internal.messaging.Directory.Location.Running;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.ReturnedMessage;
+import io.rankmesh.topology.ActorId;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Holds the messages of this node to a service while their ranks move or restart, in one {@link
- * RankQueue} for each rank. They count toward the node's {@code SendMemory}. Thread-safe; no method
- * blocks.
+ * Takes the casts and asks of a node, and acts on the {@link Location} of each receiver: a message
+ * waits for a member that will come back, and is returned if it won't. Thread-safe.
  *
- * <p>It handles one event at a time, but is not an actor, because it must still return messages
- * while the ActorSystem terminates.
+ * <p>The sender's own thread passes a message on to the {@link Router}, unless it has to wait. Each
+ * member that may come back has a {@link RankQueue}, which keeps its messages until their outcome,
+ * within the node's {@code SendMemory}. A timer looks after the queues that are not empty.
+ *
+ * <p>The outbox is not an actor, because it must still return messages while the ActorSystem
+ * terminates.
  */
 public final class Outbox {
-  /** The interval between attempts to reach a member that refuses messages. */
+  /** The interval between attempts to reach a member for which messages wait. */
   private static final Duration TICK = Duration.ofMillis(50);
 
   private static final int TICKS_PER_REFRESH = 10;
-
-  private static final FailureCause WITHDRAWN =
-      new FailureCause.ServiceUnavailable("its ask has ended");
+  private static final Receipt RETURNED = action -> {};
 
   private final Router router;
-  private final ReplyRefs replies;
-  private final Directory directory;
-  private final Executor events = new SerialExecutor(Background.EXECUTOR);
-  private final Map<Integer, RankQueue> queues = new HashMap<>();
+  private final Map<Key, Member> members = new ConcurrentHashMap<>();
 
-  /** The ranks whose queues are not empty. */
-  private final Set<Integer> busy = new HashSet<>();
+  /** The members that the next tick visits. */
+  private final Set<Member> busy = ConcurrentHashMap.newKeySet();
 
-  private final List<Flush> flushes = new ArrayList<>();
-  private boolean isClosed;
-  private boolean isTicking;
-  private long ticks;
+  /** Returns the messages of the queues, in order and outside their locks. */
+  private final Executor returns = new SerialExecutor(Background.EXECUTOR);
 
-  private record Flush(long requestedAt, CompletableFuture<Done> done) {}
+  private final AtomicBoolean isTickScheduled = new AtomicBoolean();
+  private final AtomicLong ticks = new AtomicLong();
+  private volatile boolean isClosed;
 
-  /** The proc that runs a rank. */
-  public record Location(String node, long incarnation, boolean isReachable) {}
+  /** The directory tells the members of successive worlds with the same name apart. */
+  private record Key(Directory directory, ActorId member) {}
 
-  /** Tells an ask which proc has begun to handle its request, and so owes the reply. */
-  public record Delivered(int rank, long incarnation) {}
-
-  /** What this node knows of the service. Its methods are thread-safe, and must not block. */
-  public interface Directory {
-    /** Returns where a rank runs; empty if it does not. */
-    Optional<Location> locate(int rank);
-
-    /** Returns the cause for a message that has waited for this rank in vain. */
-    FailureCause whyUnavailable(int rank);
-
-    /** Returns whether a rank does not run, and no node is left that could start it. */
-    boolean hasNoHost(int rank);
-
-    /** Returns why this node can't use the service at all, if it can't. */
-    Optional<FailureCause> conflict();
-
-    /** Asks the control plane for news, because messages are waiting. */
-    void refresh();
-  }
-
-  /** Creates the requests again whose reply reference is valid on one node only. */
+  /** Adapts a message to the node of its receiver. May run code of the application. */
   interface Bodies {
-    /** Returns the body for a rank on this node; empty if the original body is valid there. */
-    Optional<MessageBody> on(int rank, String node);
+    /** Returns the body for the receiver at a position; empty to send the original one. */
+    Optional<MessageBody> on(int position, String node);
   }
 
-  public Outbox(Router router, ReplyRefs replies, Directory directory) {
+  Outbox(Router router) {
     this.router = router;
-    this.replies = replies;
-    this.directory = directory;
-  }
-
-  /** Returns the node on which a rank runs now. */
-  Optional<String> nodeOf(int rank) {
-    return directory.locate(rank).map(Location::node);
-  }
-
-  /** Queues the envelopes of a cast, or returns those for which the node has no memory left. */
-  void post(List<Outgoing> messages, Bodies bodies, Optional<SentRequests> sent) {
-    List<Outgoing> admitted = messages.stream().filter(router::admit).toList();
-    events.execute(
-        () -> {
-          List<Integer> ranks = new ArrayList<>();
-          for (Outgoing message : admitted) {
-            int rank = Receivers.rankOf(message.target());
-            queue(rank).add(new RankQueue.Entry(message, bodies, sent, AwakeClock.nanos()));
-            ranks.add(rank);
-          }
-          advance(ranks);
-        });
-  }
-
-  /** Sends the waiting messages whose ranks run now. Call it when the directory has changed. */
-  public void onChange() {
-    events.execute(() -> advance(List.copyOf(busy)));
-  }
-
-  /** Returns the cause for a request that has waited for this rank in vain. */
-  public FailureCause whyUnavailable(int rank) {
-    return directory.whyUnavailable(rank);
-  }
-
-  /** Frees the unsent requests of an ask that has ended. */
-  public void withdraw(String ask, int[] ranks) {
-    events.execute(() -> IntStream.of(ranks).forEach(rank -> queue(rank).withdraw(ask, WITHDRAWN)));
-  }
-
-  /** Completes when each message that was posted so far has its outcome, or no host to go to. */
-  public CompletableFuture<Done> flush() {
-    CompletableFuture<Done> done = new CompletableFuture<>();
-    events.execute(
-        () -> {
-          flushes.add(new Flush(AwakeClock.nanos(), done));
-          advance(List.of());
-        });
-    return done;
-  }
-
-  /** Returns all waiting and later messages, because this node terminates. */
-  public CompletableFuture<Done> close() {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          isClosed = true;
-          advance(List.copyOf(busy));
-          return Done.getInstance();
-        },
-        events);
-  }
-
-  private RankQueue queue(int rank) {
-    LinkSettings link = router.links.settings();
-    return queues.computeIfAbsent(
-        rank, first -> new RankQueue(link.delivery(), link.fence(), AwakeClock.nanos()));
   }
 
   /**
-   * Sends what the queues of these ranks permit. The envelopes for one node are posted together.
+   * Sends, holds or returns one message for each receiver. Those for one node travel together.
+   *
+   * @param atOnce the bodies of the messages that are sent during this call
+   * @param later the bodies of those that have waited
+   * @return the receipts, by position
    */
-  private void advance(List<Integer> ranks) {
-    Optional<FailureCause> refusal =
-        isClosed ? Optional.of(new FailureCause.SenderTerminated()) : directory.conflict();
-    Map<String, List<Outgoing>> byNode = new HashMap<>();
-    for (int rank : ranks) {
-      RankQueue queue = queue(rank);
-      refusal.ifPresent(queue::returnWaiting);
-      queue.locate(directory.locate(rank), AwakeClock.nanos());
-      for (Optional<Attempt> next = queue.next(); next.isPresent(); next = queue.next()) {
-        new Transmission(rank, next.get()).addTo(byNode);
+  List<Receipt> post(Receivers receivers, List<Outgoing> messages, Bodies atOnce, Bodies later) {
+    long now = AwakeClock.nanos();
+    Batch batch = new Batch();
+    List<Receipt> receipts = new ArrayList<>(messages.size());
+    for (int position = 0; position < messages.size(); position++) {
+      Outgoing message = messages.get(position);
+      Key key = new Key(receivers.directory(), receivers.member(position));
+      Location location = locate(key);
+      // A message that is never sent again needs no queue, unless earlier ones are still in it.
+      Member member =
+          location.mayComeBack() ? members.computeIfAbsent(key, Member::new) : members.get(key);
+      Receipt receipt = RETURNED;
+      if (location instanceof Location.Gone gone) {
+        batch.refuse(message, gone.why());
+      } else if (member == null) {
+        Running proc = (Running) location;
+        batch.add(message, position, proc, atOnce);
+        receipt = action -> action.accept(proc.incarnation());
+      } else if (batch.admit(message)) {
+        Kept kept = new Kept(member, message, position, later, now);
+        member
+            .post(kept, location)
+            .ifPresent(it -> batch.add(it, kept.position, kept.to(), atOnce));
+        batch.afterwards.addFirst(() -> member.queue.onPosted(kept));
+        receipt = kept;
       }
-      if (queue.isEmpty()) {
-        busy.remove(rank);
-      } else {
-        busy.add(rank);
-      }
+      receipts.add(receipt);
     }
-    byNode.forEach((node, messages) -> router.send(new Route.ToNode(node), messages));
-    flushes.removeIf(this::tryComplete);
-    if (!busy.isEmpty() && !isTicking && !isClosed) {
-      isTicking = true;
-      Background.after(TICK, events).execute(this::tick);
+    batch.send();
+    return receipts;
+  }
+
+  private Location locate(Key key) {
+    Location location = key.directory().locate(key.member());
+    return isClosed && location.mayComeBack()
+        ? new Location.Gone(new SenderTerminated())
+        : location;
+  }
+
+  /** Returns the messages that wait for a member, because its owner no longer restarts it. */
+  public void abandon(Directory directory, ActorId id, FailureCause why) {
+    Member member = members.get(new Key(directory, id));
+    if (member != null) {
+      FailureCause cause = directory.locate(id) instanceof Location.Gone gone ? gone.why() : why;
+      member.update(() -> member.queue.abandon(cause));
+      member.tick();
     }
   }
 
-  private boolean tryComplete(Flush flush) {
-    if (busy.stream()
-        .noneMatch(
-            rank -> queue(rank).holdsAnyFrom(flush.requestedAt()) && !directory.hasNoHost(rank))) {
-      flush.done().complete(Done.getInstance());
+  /** Completes when each message that was posted so far has its outcome, or no host to go to. */
+  public CompletableFuture<Done> flush(Duration timeout) {
+    return flush(busy.stream(), timeout);
+  }
+
+  /**
+   * Like {@link #flush(Duration)}, for those of these receivers that are missing or catching up.
+   */
+  public CompletableFuture<Done> flush(Receivers receivers, Duration timeout) {
+    return flush(
+        receivers.inboxes().stream()
+            .map(inbox -> members.get(new Key(receivers.directory(), inbox.port().owner())))
+            .filter(
+                member ->
+                    member != null && (member.is(RankQueue::isBehind) || member.isCatchingUp)),
+        timeout);
+  }
+
+  private CompletableFuture<Done> flush(Stream<Member> awaited, Duration timeout) {
+    CompletableFuture<Done> done = new CompletableFuture<>();
+    pollFlush(awaited.toList(), AwakeClock.nanos(), done);
+    return Background.completeOnTimeout(done, Done.getInstance(), timeout);
+  }
+
+  private void pollFlush(List<Member> awaited, long since, CompletableFuture<Done> done) {
+    if (awaited.stream().noneMatch(member -> member.is(queue -> queue.expectsOutcomeFrom(since)))) {
+      done.complete(Done.getInstance());
+    } else if (!done.isDone()) {
+      Background.after(TICK).execute(() -> pollFlush(awaited, since, done));
     }
-    return flush.done().isDone();
+  }
+
+  /** Returns all waiting messages, and lets no further one wait, because this node terminates. */
+  public CompletableFuture<Done> close() {
+    isClosed = true;
+    busy.forEach(Member::tick);
+    return CompletableFuture.supplyAsync(Done::getInstance, returns);
+  }
+
+  /**
+   * Returns whether this is the first small message of its class to a member on this node. It is
+   * treated like one that has waited, and so is deserialized: a test on one node then finds a class
+   * that can't be.
+   */
+  private boolean needsCopy(Outgoing message, Location location) {
+    return location instanceof Running proc
+        && proc.node().equals(router.links.self())
+        && message.size() <= router.links.settings().frameBytes()
+        && !router.codec.hasDecoded(message.envelope().body().type());
+  }
+
+  private void scheduleTick() {
+    if (!busy.isEmpty() && !isClosed && isTickScheduled.compareAndSet(false, true)) {
+      Background.after(TICK).execute(this::tick);
+    }
   }
 
   private void tick() {
-    isTicking = false;
-    busy.forEach(
-        rank -> queue(rank).tick(() -> directory.whyUnavailable(rank), AwakeClock.nanos()));
-    if (busy.stream().map(this::queue).anyMatch(RankQueue::isStalled)
-        && ticks++ % TICKS_PER_REFRESH == 0) {
-      directory.refresh();
+    isTickScheduled.set(false);
+    busy.forEach(Member::tick);
+    if (ticks.incrementAndGet() % TICKS_PER_REFRESH == 0) {
+      busy.stream()
+          .filter(member -> member.is(RankQueue::isStalled))
+          .map(member -> member.key.directory())
+          .distinct()
+          .forEach(Directory::refresh);
     }
-    advance(List.copyOf(busy));
+    scheduleTick();
   }
 
-  /** Sends an attempt, and passes its outcome to its queue. */
-  private final class Transmission implements Outgoing.Listener {
-    private final int rank;
-    private final Attempt attempt;
+  /** The queue of one member, and its lock. */
+  private final class Member {
+    private final Key key;
+    private final RankQueue<Kept> queue;
+    private boolean isBusy;
 
-    Transmission(int rank, Attempt attempt) {
-      this.rank = rank;
-      this.attempt = attempt;
+    /** Whether a task is sending the waiting messages, which no new message may overtake. */
+    private volatile boolean isCatchingUp;
+
+    Member(Key key) {
+      LinkSettings link = router.links.settings();
+      this.key = key;
+      this.queue = new RankQueue<>(link.delivery(), link.fence(), returns, AwakeClock.nanos());
     }
 
-    void addTo(Map<String, List<Outgoing>> byNode) {
-      if (!attempt.entry.sent.map(sent -> sent.trySend(rank)).orElse(true)) {
-        fail(WITHDRAWN);
-        return;
+    /** Returns the attempt that the caller must send now; empty if the message has to wait. */
+    synchronized Optional<Outgoing> post(Kept message, Location location) {
+      if (!isBusy) {
+        isBusy = true;
+        members.putIfAbsent(key, this); // a tick may just have removed it
+        busy.add(this);
+        scheduleTick();
       }
-      Location to = attempt.to;
-      try {
-        Outgoing copy =
-            attempt.entry.message.attempt(
-                to.incarnation(), attempt.entry.bodies.on(rank, to.node()), this);
-        byNode.computeIfAbsent(to.node(), first -> new ArrayList<>()).add(copy);
-      } catch (Throwable e) { // from the application's function that creates the request
-        fail(
-            new FailureCause.ServiceUnavailable(
-                "its rank has moved, and it could not be created again: "
-                    + Throwables.readable(e)));
+      queue.setLocation(location, message.postedAt);
+      if (queue.add(
+          message, /* maySend= */ !isCatchingUp && !needsCopy(message.message(), location))) {
+        return Optional.of(message.attempt());
       }
+      if (isClosed) {
+        tick(); // close() may have missed this message, and no timer runs any more
+      }
+      advance();
+      return Optional.empty();
+    }
+
+    synchronized void tick() {
+      long now = AwakeClock.nanos();
+      Location location = locate(key);
+      queue.setLocation(location, now);
+      queue.tick(() -> new MemberUnavailable(key.directory().whyUnavailable(key.member())), now);
+      advance();
+      if (queue.isEmpty()) {
+        isBusy = false;
+        busy.remove(this);
+        if (!location.mayComeBack()) {
+          members.remove(key, this);
+        }
+      }
+    }
+
+    private void advance() {
+      if (!isCatchingUp && queue.hasNext()) {
+        isCatchingUp = true;
+        Background.EXECUTOR.execute(this::catchUp);
+      }
+    }
+
+    /**
+     * Sends waiting messages. Each member has its own task for that, because it may run
+     * serializers.
+     */
+    private void catchUp() {
+      Map<Kept, Outgoing> attempts = new LinkedHashMap<>();
+      synchronized (this) {
+        while (queue.hasNext()) {
+          Kept next = queue.next();
+          attempts.put(next, next.attempt());
+        }
+      }
+      Batch batch = new Batch();
+      attempts.forEach(
+          (kept, attempt) -> batch.add(attempt, kept.position, kept.to(), kept.bodies));
+      batch.send();
+      update(() -> isCatchingUp = false);
+    }
+
+    synchronized void update(Runnable change) {
+      change.run();
+      advance();
+    }
+
+    synchronized boolean is(Predicate<RankQueue<Kept>> condition) {
+      return condition.test(queue);
+    }
+  }
+
+  /** A message in a queue. It passes the outcome of each attempt to that queue. */
+  private static final class Kept extends RankQueue.Entry implements Outgoing.Listener, Receipt {
+    private final Member member;
+    private final int position;
+    private final Bodies bodies;
+    private boolean isAwaited;
+
+    Kept(Member member, Outgoing message, int position, Bodies bodies, long now) {
+      super(message, now);
+      this.member = member;
+      this.position = position;
+      this.bodies = bodies;
+    }
+
+    Outgoing attempt() {
+      isAwaited = member.queue.isProbing() || message().isAwaited();
+      return message().attempt(this);
     }
 
     @Override
     public boolean isAwaited() {
-      return attempt.isProbe || attempt.entry.message.isAwaited();
+      return isAwaited;
     }
 
     @Override
     public void onBegun() {
-      attempt
-          .entry
-          .replyTo()
-          .ifPresent(ask -> replies.tell(ask.ask(), new Delivered(rank, attempt.to.incarnation())));
-      update(queue -> queue.onBegun(attempt));
+      member.update(() -> member.queue.onBegun(this));
     }
 
     @Override
     public void onReturned(ReturnedMessage returned) {
-      if (returned.isCertain()) {
-        attempt.entry.sent.ifPresent(sent -> sent.onRefused(rank));
+      member.update(() -> member.queue.onReturned(this, returned.cause(), AwakeClock.nanos()));
+    }
+
+    @Override
+    public void whenBound(LongConsumer action) {
+      bound.thenAccept(to -> action.accept(to.incarnation()));
+    }
+
+    @Override
+    public boolean withdraw() {
+      synchronized (member) {
+        return member.queue.withdraw(this, new MemberUnavailable("its ask has ended"));
       }
-      fail(returned.cause());
+    }
+  }
+
+  /** The envelopes that one thread is about to send, by node. */
+  private final class Batch {
+    private final Map<String, List<Outgoing>> byNode = new HashMap<>();
+
+    /** Runs when the envelopes are on their way, because a return handler may block or send. */
+    private final Deque<Runnable> afterwards = new ArrayDeque<>();
+
+    void refuse(Outgoing message, FailureCause why) {
+      afterwards.add(() -> message.returned(why));
     }
 
-    private void fail(FailureCause why) {
-      update(queue -> queue.onReturned(attempt, why, AwakeClock.nanos()));
+    boolean admit(Outgoing message) {
+      var overflow = router.links.sendMemory().admit(message, message.target().port());
+      overflow.ifPresent(why -> refuse(message, why));
+      return overflow.isEmpty();
     }
 
-    private void update(Consumer<RankQueue> change) {
-      events.execute(
-          () -> {
-            change.accept(queue(rank));
-            advance(List.of(rank));
-          });
+    void add(Outgoing message, int position, Running to, Bodies bodies) {
+      try {
+        Outgoing ready = bodies.on(position, to.node()).map(message::withBody).orElse(message);
+        ready.bind(to.incarnation());
+        byNode.computeIfAbsent(to.node(), first -> new ArrayList<>()).add(ready);
+      } catch (Throwable e) { // from the application's function that creates the request
+        String why = "its rank has moved, and it could not be created again: ";
+        refuse(message, new MemberUnavailable(why + Throwables.readable(e)));
+      }
+    }
+
+    void send() {
+      byNode.forEach((node, messages) -> router.send(new Route.ToNode(node), messages));
+      afterwards.forEach(Runnable::run);
     }
   }
 }

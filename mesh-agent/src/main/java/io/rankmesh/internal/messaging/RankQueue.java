@@ -1,94 +1,100 @@
 package io.rankmesh.internal.messaging;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.actor.FailureCause;
-import io.rankmesh.actor.FailureCause.ServiceUnavailable;
+import io.rankmesh.actor.FailureCause.MemberUnavailable;
 import io.rankmesh.internal.link.core.Outgoing;
-import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
-import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.internal.messaging.Directory.Location;
+import io.rankmesh.internal.messaging.Directory.Location.Restart;
+import io.rankmesh.internal.messaging.Directory.Location.Running;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of one node to one rank of a service. Decides when each is sent, sent again or
- * returned. Times are monotonic, in nanoseconds. Not thread-safe.
+ * The messages of one node to one member that may come back. Decides when each is sent, sent again
+ * or returned. Times are monotonic, in nanoseconds. Not thread-safe.
  *
  * <p>A message is sent again only if it was certainly not delivered. Three rules keep the order:
  *
  * <ol>
- *   <li>After a refusal, nothing is sent until all attempts in flight have their outcome.
+ *   <li>After a refusal, nothing is sent until all messages in flight have their outcome.
  *   <li>A refused message is returned if a later one may have been delivered.
- *   <li>A member gets one message at a time until it has taken one, so that rule 2 rarely applies.
+ *   <li>A member that may not have started gets one message at a time, so that rule 2 rarely
+ *       applies.
  * </ol>
  */
-final class RankQueue {
+final class RankQueue<E extends RankQueue.Entry> {
   /**
-   * The most attempts in flight, and their size at which no further one is sent. So few don't queue
-   * in their link, where they could outlast the restart of a member and overtake refused ones.
+   * The most messages in flight to a member that its proc restarts. So few don't queue in their
+   * link, where they could outlast that restart and overtake refused ones. An owner needs no such
+   * window, because its request to restart a member follows its messages in the link.
    */
   static final int WINDOW = 1024;
 
   static final long WINDOW_BYTES = 4 << 20;
 
   private static final FailureCause OVERTAKEN =
-      new ServiceUnavailable("its member refused it, and a later message has overtaken it");
+      new MemberUnavailable("its member refused it, and a later message has overtaken it");
 
   private final long timeout;
   private final long lateOutcomes;
-  private final NavigableSet<Entry> waiting =
+  private final Executor returns;
+  private final NavigableSet<E> waiting =
       new TreeSet<>(Comparator.comparingLong(entry -> entry.number));
-  private final Map<String, Entry> waitingByAsk = new HashMap<>();
-  private final Deque<Attempt> inFlight = new ArrayDeque<>();
-  private Optional<Outbox.Location> location = Optional.empty();
-  private long locatedAt;
-  private long added;
+  private final Deque<E> inFlight = new ArrayDeque<>();
+  private final AtomicLong added = new AtomicLong();
+  private Location location = new Location.ComingBack(true);
+  private long progressAt; // the latest move of the rank, or failure of an attempt
   private long openBytes;
-  private int open; // attempts without an outcome
-  private boolean hasRefusals; // among the attempts in flight
-  private boolean isAccepting;
+  private int open; // messages in flight without an outcome
+  private boolean hasRefusals; // among the messages in flight
   private boolean awaitsTick;
   private OptionalLong stalledSince;
 
-  /** A message without a final outcome. */
-  static final class Entry {
-    final Outgoing message;
-    final Outbox.Bodies bodies;
-    final Optional<SentRequests> sent;
-    private final long postedAt;
-    private long number;
-    private boolean isWithdrawn;
+  /** A message and the state of its latest attempt. */
+  static class Entry {
+    /** Completes when the message can reach no other proc than this one. */
+    final CompletableFuture<Running> bound = new CompletableFuture<>();
 
-    Entry(Outgoing message, Outbox.Bodies bodies, Optional<SentRequests> sent, long now) {
+    final long postedAt;
+    @Nullable Outgoing message; // null after its outcome, which its ask may long outlive
+    @Nullable Running to;
+    State state = State.WAITING;
+    long number;
+    boolean isLastAttempt;
+
+    /** The number of the first message that was posted after this one, and not at the same time. */
+    volatile long firstSuccessor = Long.MAX_VALUE;
+
+    Entry(Outgoing message, long now) {
       this.message = message;
-      this.bodies = bodies;
-      this.sent = sent;
       this.postedAt = now;
     }
 
-    Optional<ReplyAddress> replyTo() {
-      return message.envelope().headers().replyTo();
+    Outgoing message() {
+      return requireNonNull(message);
     }
 
-    private long bytes() {
-      return message.envelope().body().payload().map(Payload::size).orElse(0L);
-    }
-
-    private boolean isOf(String ask) {
-      return replyTo().filter(to -> to.ask().equals(ask)).isPresent();
+    Running to() {
+      return requireNonNull(to);
     }
   }
 
-  private enum State {
+  enum State {
+    WAITING,
+    /** The message is in flight, and has no outcome. */
     OPEN,
     /** The message was not delivered, and can be sent again. */
     REFUSED,
@@ -98,132 +104,177 @@ final class RankQueue {
     TAKEN
   }
 
-  /** One transmission of a message. */
-  static final class Attempt {
-    final Entry entry;
-    final Outbox.Location to;
-
-    /** Whether all later messages wait for the outcome of this attempt. */
-    final boolean isProbe;
-
-    private State state = State.OPEN;
-
-    private Attempt(Entry entry, Outbox.Location to, boolean isProbe) {
-      this.entry = entry;
-      this.to = to;
-      this.isProbe = isProbe;
-    }
-  }
-
   /**
    * @param timeout how long a message waits for a member that takes none
-   * @param lateOutcomes how long the outcomes from a replaced proc may take to arrive
+   * @param lateOutcomes how long the next outcome from a replaced proc may take to arrive
+   * @param returns returns messages to their senders
    */
-  RankQueue(long timeout, long lateOutcomes, long now) {
+  RankQueue(long timeout, long lateOutcomes, Executor returns, long now) {
     this.timeout = timeout;
     this.lateOutcomes = lateOutcomes;
+    this.returns = returns;
     this.stalledSince = OptionalLong.of(now);
   }
 
-  void add(Entry entry) {
-    entry.number = added++;
-    hold(entry);
-  }
-
-  private void hold(Entry entry) {
-    waiting.add(entry);
-    entry.replyTo().ifPresent(to -> waitingByAsk.put(to.ask(), entry));
-  }
-
-  private Entry take(Entry entry) {
-    waiting.remove(entry);
-    entry.replyTo().ifPresent(to -> waitingByAsk.remove(to.ask()));
-    return entry;
-  }
-
-  /** Sets where the rank runs; empty if it does not. */
-  void locate(Optional<Outbox.Location> next, long now) {
-    if (!next.map(Outbox.Location::incarnation)
-        .equals(location.map(Outbox.Location::incarnation))) {
-      locatedAt = now;
-      awaitsTick = false;
-      stall(now);
+  /** Adds a message. Returns true if it need not wait, so that the caller must send it. */
+  boolean add(E entry, boolean maySend) {
+    entry.number = added.getAndIncrement();
+    if (maySend && waiting.isEmpty() && hasRoom()) {
+      open(entry);
+      return true;
     }
-    location = next;
-  }
-
-  private void stall(long now) {
-    isAccepting = false;
-    stalledSince = OptionalLong.of(stalledSince.orElse(now));
+    hold(entry);
+    return false;
   }
 
   /**
-   * Returns the next attempt to send now. An unreachable rank gets one message at a time, so that
-   * few outcomes are unknown if it has crashed.
+   * Records that the call which has added a message is over. Until then, another thread's message
+   * may pass it without breaking any order. This method alone is thread-safe.
    */
-  Optional<Attempt> next() {
-    if (waiting.isEmpty() || location.isEmpty() || awaitsTick) {
-      return Optional.empty();
+  void onPosted(E entry) {
+    entry.firstSuccessor = added.get();
+  }
+
+  private void hold(E entry) {
+    entry.state = State.WAITING;
+    waiting.add(entry);
+  }
+
+  private void giveBack(E entry, FailureCause why) {
+    Outgoing message = entry.message();
+    waiting.remove(entry);
+    entry.message = null;
+    entry.state = why instanceof FailureCause.Unknown ? State.TAKEN : State.RETURNED;
+    returns.execute(() -> message.returned(why));
+  }
+
+  void setLocation(Location next, long now) {
+    Location last = location;
+    location = next;
+    if (!(next instanceof Running at) || !isAt(last, at)) {
+      progressAt = now;
+      awaitsTick = false;
+      stall(now);
+      if (inFlight.isEmpty() && next instanceof Running to && to.restart() != Restart.BY_PROC) {
+        stalledSince = OptionalLong.empty(); // an owner knows that its member has started
+      }
     }
-    boolean isProbe = !isAccepting || !location.get().isReachable();
-    if (inFlight.size() >= (isProbe ? 1 : WINDOW) || openBytes >= WINDOW_BYTES) {
-      return Optional.empty();
+    if (next instanceof Location.Gone gone) {
+      abandon(gone.why());
+      inFlight.forEach(entry -> entry.bound.complete(entry.to()));
     }
-    Attempt attempt = new Attempt(take(waiting.first()), location.get(), isProbe);
-    inFlight.add(attempt);
+  }
+
+  /** Returns the messages that are not on their way, and sends none of the others again. */
+  void abandon(FailureCause why) {
+    Stream.concat(inFlight.stream(), waiting.stream()).toList().forEach(it -> withdraw(it, why));
+  }
+
+  private static boolean isAt(Location location, Running proc) {
+    return location instanceof Running at && at.incarnation() == proc.incarnation();
+  }
+
+  private void stall(long now) {
+    stalledSince = OptionalLong.of(stalledSince.orElse(now));
+  }
+
+  /** Returns whether the member has taken no message since it last moved or refused one. */
+  boolean isStalled() {
+    return stalledSince.isPresent();
+  }
+
+  /**
+   * Returns whether the member gets one message at a time. That includes an unreachable one, so
+   * that few outcomes are unknown if it has crashed.
+   */
+  boolean isProbing() {
+    return isStalled() || (location instanceof Running at && !at.isReachable());
+  }
+
+  private boolean hasRoom() {
+    if (awaitsTick || !(location instanceof Running at)) {
+      return false;
+    }
+    return isProbing()
+        ? inFlight.isEmpty()
+        : at.restart() != Restart.BY_PROC || (inFlight.size() < WINDOW && openBytes < WINDOW_BYTES);
+  }
+
+  /** Returns whether a waiting message may be sent now. */
+  boolean hasNext() {
+    return !waiting.isEmpty() && hasRoom();
+  }
+
+  /** Returns the message that {@link #hasNext} has announced. The caller must send it. */
+  E next() {
+    return open(requireNonNull(waiting.pollFirst()));
+  }
+
+  private E open(E entry) {
+    entry.to = (Running) location;
+    entry.state = State.OPEN;
+    inFlight.add(entry);
     open++;
-    openBytes += attempt.entry.bytes();
-    return Optional.of(attempt);
+    openBytes += entry.message().size();
+    return entry;
   }
 
   /** Records that the member has begun to handle a message. */
-  void onBegun(Attempt attempt) {
-    if (attempt.state == State.OPEN) {
-      if (!hasRefusals && isCurrent(attempt)) {
-        isAccepting = true;
+  void onBegun(E entry) {
+    if (entry.state == State.OPEN) {
+      if (!hasRefusals && isAt(location, entry.to())) {
         stalledSince = OptionalLong.empty();
       }
-      attempt.entry.message.begun();
-      settle(attempt, State.TAKEN);
+      Outgoing message = entry.message();
+      entry.message = null;
+      entry.state = State.TAKEN;
+      message.begun();
+      settle(entry, message.size());
     }
-  }
-
-  private boolean isCurrent(Attempt attempt) {
-    return location.filter(now -> now.incarnation() == attempt.to.incarnation()).isPresent();
   }
 
   /** Records that an attempt has failed. */
-  void onReturned(Attempt attempt, FailureCause why, long now) {
-    if (attempt.state != State.OPEN) {
+  void onReturned(E entry, FailureCause why, long now) {
+    if (entry.state != State.OPEN) {
       return;
     }
-    if (isTemporary(why)) {
+    long size = entry.message().size();
+    progressAt = now;
+    boolean isTemporary = entry.to().mayComeBack() && isTemporary(why, entry.to().restart());
+    if (isTemporary) {
       stall(now);
-      awaitsTick = isCurrent(attempt);
+      awaitsTick = isAt(location, entry.to());
     }
-    if (isTemporary(why) && !attempt.entry.isWithdrawn) {
+    if (isTemporary && !entry.isLastAttempt) {
       hasRefusals = true;
-      settle(attempt, State.REFUSED);
+      entry.state = State.REFUSED;
     } else {
-      attempt.entry.message.returned(why);
-      settle(attempt, why instanceof FailureCause.Unknown ? State.TAKEN : State.RETURNED);
+      giveBack(entry, why);
     }
+    settle(entry, size);
   }
 
   /** Returns whether a message was certainly not delivered, and a later attempt may succeed. */
-  private static boolean isTemporary(FailureCause why) {
-    return why instanceof FailureCause.ProcLost
-        || why instanceof FailureCause.NoSuchName
+  private static boolean isTemporary(FailureCause why, Restart restart) {
+    if (why instanceof FailureCause.NoSuchName missing) {
+      // A proc names the actor after a normal stop, and itself when it is ending.
+      boolean hasStopped = missing.name().actor().isPresent();
+      return !hasStopped || restart == Restart.BY_PROC;
+    }
+    return why instanceof FailureCause.ActorTerminated
+        || why instanceof FailureCause.ProcLost
         || why instanceof FailureCause.StaleIncarnation
         || why instanceof FailureCause.NodeUnreachable
         || why instanceof FailureCause.NodeRemoved
         || why instanceof FailureCause.TimedOut;
   }
 
-  private void settle(Attempt attempt, State outcome) {
-    attempt.state = outcome;
-    openBytes -= attempt.entry.bytes();
-    if (--open == 0) {
+  private void settle(E entry, long size) {
+    if (entry.state == State.TAKEN) {
+      entry.bound.complete(entry.to());
+    }
+    openBytes -= size;
+    if (--open == 0 && hasRefusals) {
       requeueRefused();
     }
     while (!hasRefusals && !inFlight.isEmpty() && inFlight.element().state != State.OPEN) {
@@ -232,15 +283,17 @@ final class RankQueue {
   }
 
   private void requeueRefused() {
-    while (!inFlight.isEmpty() && inFlight.getLast().state != State.TAKEN) {
-      Attempt last = inFlight.removeLast();
-      if (last.state == State.REFUSED) {
-        hold(last.entry);
-      }
-    }
-    for (Attempt earlier : inFlight) {
-      if (earlier.state == State.REFUSED) {
-        earlier.entry.message.returned(OVERTAKEN);
+    long lastTaken =
+        inFlight.stream()
+            .filter(entry -> entry.state == State.TAKEN)
+            .mapToLong(entry -> entry.number)
+            .max()
+            .orElse(-1);
+    for (E entry : inFlight) {
+      if (entry.state == State.REFUSED && lastTaken >= entry.firstSuccessor) {
+        giveBack(entry, OVERTAKEN);
+      } else if (entry.state == State.REFUSED) {
+        hold(entry);
       }
     }
     inFlight.clear();
@@ -253,60 +306,46 @@ final class RankQueue {
    */
   void tick(Supplier<FailureCause> why, long now) {
     awaitsTick = false;
-    if (location.isPresent()
-        && now - locatedAt >= lateOutcomes
+    if (location instanceof Running
+        && now - progressAt >= lateOutcomes
         && !inFlight.isEmpty()
-        && !isCurrent(inFlight.element())) {
+        && !isAt(location, inFlight.element().to())) {
       List.copyOf(inFlight).forEach(old -> onReturned(old, new FailureCause.Unknown(), now));
     }
+    // A request waits until its ask withdraws it.
     long stalled = now - stalledSince.orElse(now);
-    ToLongFunction<Entry> waited = entry -> Math.min(stalled, now - entry.postedAt);
     waiting.stream()
-        .takeWhile(entry -> waited.applyAsLong(entry) >= timeout)
-        .filter(
-            entry ->
-                entry.replyTo().stream()
-                    .allMatch(ask -> waited.applyAsLong(entry) >= ask.timeout().toNanos()))
+        .takeWhile(entry -> Math.min(stalled, now - entry.postedAt) >= timeout)
+        .filter(entry -> entry.message().envelope().headers().replyTo().isEmpty())
         .toList()
-        .forEach(entry -> take(entry).message.returned(why.get()));
+        .forEach(entry -> giveBack(entry, why.get()));
   }
 
-  /** Returns the request of an ask that has ended. One in flight is only not sent again. */
-  void withdraw(String ask, FailureCause why) {
-    Entry unsent = waitingByAsk.get(ask);
-    if (unsent != null) {
-      take(unsent).message.returned(why);
-      return;
+  /**
+   * Returns a message to its sender, or false if it may have arrived. It is not sent again in any
+   * case.
+   */
+  boolean withdraw(E entry, FailureCause why) {
+    entry.isLastAttempt = true;
+    if (entry.state == State.WAITING || entry.state == State.REFUSED) {
+      giveBack(entry, why);
     }
-    for (Attempt attempt : inFlight) {
-      if (attempt.entry.isOf(ask)) {
-        attempt.entry.isWithdrawn = true;
-        if (attempt.state == State.REFUSED) {
-          attempt.state = State.RETURNED;
-          attempt.entry.message.returned(why);
-        }
-        return;
-      }
-    }
+    return entry.state == State.RETURNED;
   }
 
-  /** Returns all messages that are not in flight. */
-  void returnWaiting(FailureCause why) {
-    while (!waiting.isEmpty()) {
-      take(waiting.first()).message.returned(why);
-    }
+  /** Returns whether any message has yet to be sent, or sent again. */
+  boolean isBehind() {
+    return !waiting.isEmpty() || (isStalled() && !isEmpty());
   }
 
-  /** Returns whether the member has taken no message since it last moved or refused one. */
-  boolean isStalled() {
-    return stalledSince.isPresent();
-  }
-
-  /** Returns whether a message that was posted up to this time still lacks its outcome. */
-  boolean holdsAnyFrom(long time) {
-    return Stream.concat(
-            inFlight.stream().limit(1).map(attempt -> attempt.entry), waiting.stream().limit(1))
-        .anyMatch(oldest -> oldest.postedAt - time <= 0);
+  /**
+   * Returns whether a message that was posted up to this time lacks its outcome, and has a host to
+   * go to.
+   */
+  boolean expectsOutcomeFrom(long time) {
+    return !location.equals(new Location.ComingBack(false))
+        && Stream.concat(inFlight.stream().limit(1), waiting.stream().limit(1))
+            .anyMatch(oldest -> oldest.postedAt - time <= 0);
   }
 
   boolean isEmpty() {

@@ -1,63 +1,72 @@
 package io.rankmesh.internal.messaging;
 
 import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.Directory.Location;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * The actors that have the same name on some ranks of a world.
+ * The actors that have the same name on some ranks of a world. Each has a position, counted from 0.
  *
- * @param slice the part of the world; empty if the ranks do not form a slice
- * @param byRoute the inboxes of the actors, in rank order
+ * @param slice empty if the ranks do not form a slice
+ * @param ranks the rank in the world for each position; sorted if there is no slice
  */
 public record Receivers(
-    WorldId world, String actor, Optional<Slice> slice, Map<Route, List<Target>> byRoute) {
+    Directory directory, Optional<Slice> slice, int[] ranks, List<Target> inboxes) {
 
-  /** Returns the actor on a rank. */
-  public ActorId member(int rank) {
-    return world.proc(rank).actor(actor, 0);
+  public static Receivers of(Directory directory, WorldId world, String actor, Slice slice) {
+    int[] ranks = new int[slice.size()];
+    Arrays.setAll(ranks, slice::baseRank);
+    return new Receivers(directory, Optional.of(slice), ranks, inboxes(world, actor, ranks));
   }
 
-  /** Returns the ranks in the world, in no particular order. */
-  public IntStream ranks() {
-    return byRoute.values().stream().flatMap(List::stream).mapToInt(Receivers::rankOf);
+  public static Receivers of(Directory directory, WorldId world, String actor, IntStream ranks) {
+    int[] sorted = ranks.sorted().toArray();
+    return new Receivers(directory, Optional.empty(), sorted, inboxes(world, actor, sorted));
   }
 
-  /** Returns the outbox in which messages wait, if the actors are the members of a service. */
-  public Optional<Outbox> outbox() {
-    return byRoute.size() == 1 && byRoute.keySet().iterator().next() instanceof Route.ToService to
-        ? Optional.of(to.outbox())
-        : Optional.empty();
+  private static List<Target> inboxes(WorldId world, String actor, int[] ranks) {
+    String lane = Target.lane(world, actor);
+    List<Target> inboxes = new ArrayList<>(ranks.length);
+    for (int rank : ranks) {
+      inboxes.add(
+          new Target(world.proc(rank).actor(actor, 0).inbox(), Target.ANY_INCARNATION, lane));
+    }
+    return inboxes;
   }
 
   public int size() {
-    int size = 0;
-    for (List<Target> targets : byRoute.values()) {
-      size += targets.size();
-    }
-    return size;
+    return inboxes.size();
   }
 
-  /**
-   * Returns these receivers in the lane of another actor, so that messages to them keep their order
-   * with the messages to that actor.
-   */
-  public Receivers inLaneOf(String other) {
-    String lane = Target.lane(world, other);
-    Map<Route, List<Target>> moved = new LinkedHashMap<>(byRoute);
-    moved.replaceAll(
-        (route, targets) ->
-            targets.stream().map(to -> new Target(to.port(), to.incarnation(), lane)).toList());
-    return new Receivers(world, actor, slice, moved);
+  public ActorId member(int position) {
+    return inboxes.get(position).port().owner();
   }
 
-  static int rankOf(Target target) {
-    return target.port().owner().owner().rank().value();
+  /** Returns the position of the actor on a rank of the world; negative if there is none. */
+  public int position(int rank) {
+    return slice.isPresent() ? slice.get().rankOf(rank) : Arrays.binarySearch(ranks, rank);
+  }
+
+  /** Returns the node on which the actor at a position runs now. */
+  Optional<String> node(int position) {
+    return directory.locate(member(position)) instanceof Location.Running proc
+        ? Optional.of(proc.node())
+        : Optional.empty();
+  }
+
+  /** Returns a copy whose messages keep their order with the other messages of this lane. */
+  public Receivers inLane(String lane) {
+    return new Receivers(
+        directory,
+        slice,
+        ranks,
+        inboxes.stream().map(to -> new Target(to.port(), to.incarnation(), lane)).toList());
   }
 }

@@ -9,8 +9,6 @@ import akka.actor.InternalActorRef;
 import akka.actor.VirtualPathContainer;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Adapter;
 import akka.event.LogSource;
 import akka.event.Logging;
@@ -31,27 +29,25 @@ import scala.runtime.BoxedUnit;
  * member's node into a request of any class, with any serializer. Messages to a name without a
  * handler are late, and are dropped.
  */
-public final class ReplyRefs implements Extension {
+public final class ReplyRefs {
   private static final String NAME = "mesh-replies";
-  private static final Id ID = new Id();
 
   private final ExtendedActorSystem system;
   private final ActorRefProvider provider;
   private final ActorPath directory;
   private final String namePrefix;
+  private final FunctionRef placeholder;
   private final AtomicLong names = new AtomicLong();
   private final Map<String, Consumer<Object>> handlers = new ConcurrentHashMap<>();
 
-  private ReplyRefs(ActorSystem<?> typed) {
+  ReplyRefs(ActorSystem<?> typed) {
     this.system = (ExtendedActorSystem) Adapter.toClassic(typed);
     this.provider = system.provider();
     this.directory = provider.tempContainer().path().child(NAME);
     this.namePrefix = Long.toHexString(system.uid()) + "-";
+    // Outside /temp, because Akka does not cache the references that it resolves there.
+    this.placeholder = functionRef(provider.rootPath().child("system").child(NAME));
     provider.registerTempActor(new Directory(), directory);
-  }
-
-  public static ReplyRefs get(ActorSystem<?> system) {
-    return ID.apply(system);
   }
 
   /** Returns a name that is unique in the whole mesh. */
@@ -64,9 +60,14 @@ public final class ReplyRefs implements Extension {
     return ask + "-" + rank;
   }
 
+  /** Returns the reference that a {@link Template} holds until each receiver gets its own. */
+  public <T> ActorRef<T> placeholder() {
+    return Adapter.toTyped(placeholder);
+  }
+
   /** Returns the reference with this name on this node. */
   public <T> ActorRef<T> ref(String name) {
-    return Adapter.toTyped(functionRef(name));
+    return Adapter.toTyped(functionRef(directory.child(name)));
   }
 
   /**
@@ -105,13 +106,13 @@ public final class ReplyRefs implements Extension {
     return handlers.values().stream().filter(type::isInstance).map(type::cast);
   }
 
-  private FunctionRef functionRef(String name) {
+  private FunctionRef functionRef(ActorPath path) {
     return new FunctionRef(
-        directory.child(name),
+        path,
         provider,
         system,
         (sender, message) -> {
-          tell(name, message);
+          tell(path.name(), message);
           return BoxedUnit.UNIT;
         });
   }
@@ -130,14 +131,7 @@ public final class ReplyRefs implements Extension {
 
     @Override
     public InternalActorRef getChild(Iterator<String> path) {
-      return path.hasNext() ? functionRef(path.next()).getChild(path) : this;
-    }
-  }
-
-  private static final class Id extends ExtensionId<ReplyRefs> {
-    @Override
-    public ReplyRefs createExtension(ActorSystem<?> system) {
-      return new ReplyRefs(system);
+      return path.hasNext() ? functionRef(directory.child(path.next())).getChild(path) : this;
     }
   }
 }

@@ -30,13 +30,16 @@ public final class Router implements Extension {
   final Links links;
   final PayloadCodec codec;
   private final Function<Payload, Object> reader;
+  private final ReplyRefs replies;
   private final OpenRequests requests;
+  private final Outbox outbox = new Outbox(this);
 
   private Router(ActorSystem<?> system) {
     this.links = Links.get(system);
     this.codec = new PayloadCodec(system);
     this.reader = payload -> codec.decode(payload, Object.class);
-    this.requests = new OpenRequests(this, ReplyRefs.get(system));
+    this.replies = new ReplyRefs(system);
+    this.requests = new OpenRequests(this, replies);
   }
 
   public static Router get(ActorSystem<?> system) {
@@ -45,6 +48,18 @@ public final class Router implements Extension {
 
   public Links links() {
     return links;
+  }
+
+  public PayloadCodec codec() {
+    return codec;
+  }
+
+  public ReplyRefs replies() {
+    return replies;
+  }
+
+  public Outbox outbox() {
+    return outbox;
   }
 
   /** Returns the requests that actors on this node have received. */
@@ -71,19 +86,15 @@ public final class Router implements Extension {
       messages.forEach(message -> message.returned(back.why()));
     } else if (route instanceof Route.ToPort direct) {
       messages.forEach(message -> sendHere(message, direct.port()));
-    } else if (isHere(route)) {
+    } else if (((Route.ToNode) route).node().equals(links.self())) {
       messages.forEach(message -> sendHere(message, links.port(message.target())));
     } else {
       links.to(((Route.ToNode) route).node()).post(messages);
     }
   }
 
-  boolean isHere(Route route) {
-    return route instanceof Route.ToNode to && to.node().equals(links.self());
-  }
-
   private void sendHere(Outgoing message, InboundPort found) {
-    if (!(found instanceof Port port)) {
+    if (!(found instanceof MailboxPort port)) {
       message.returned(found.whyClosed().orElseThrow());
     } else if (admit(message)) {
       port.receive(message);

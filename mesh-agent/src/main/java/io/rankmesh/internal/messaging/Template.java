@@ -8,8 +8,8 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * Copies a request that was sent once, so that each member gets its own reply reference. The
@@ -84,10 +84,11 @@ public final class Template {
       return Optional.empty();
     }
     Form form = FORMS.get(message.getClass());
-    Object[] components = form.components(message);
-    int[] slots =
-        IntStream.range(0, components.length).filter(i -> replyTo.equals(components[i])).toArray();
-    return slots.length == 1 ? Optional.of(form.accessors()[slots[0]].getName()) : Optional.empty();
+    List<Object> values = Arrays.asList(form.components(message));
+    int slot = values.indexOf(replyTo);
+    return slot >= 0 && slot == values.lastIndexOf(replyTo)
+        ? Optional.of(form.accessors()[slot].getName())
+        : Optional.empty();
   }
 
   /**

@@ -3,14 +3,16 @@
  * io.rankmesh.protocol.routing.MessageEnvelope}s for one receiver.
  *
  * <ol>
+ *   <li>The {@link io.rankmesh.internal.messaging.Outbox} locates each receiver of a cast or ask,
+ *       and holds the envelope while that member is coming back.
  *   <li>The {@link io.rankmesh.internal.messaging.Router} passes an envelope to the link to the
- *       receiver's node, or directly to its {@link io.rankmesh.internal.messaging.Port}.
- *   <li>The port puts the envelope into a mailbox, or passes a reply to its ask.
+ *       receiver's node, or directly to its {@link io.rankmesh.internal.messaging.MailboxPort}.
+ *   <li>The port puts the envelope into a mailbox.
  *   <li>The sender's node keeps the envelope until its handling has begun or it is returned, and
  *       then reports that to its {@link io.rankmesh.internal.messaging.Outcome}.
  * </ol>
  *
- * <p>Senders find the routes themselves: a client in its copy of the world, and a proc in its
+ * <p>Senders find their receivers themselves: a client in its copy of the world, and a proc in its
  * address book.
  */
 @InternalApi

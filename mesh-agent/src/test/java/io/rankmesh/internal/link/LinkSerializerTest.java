@@ -258,7 +258,7 @@ class LinkSerializerTest {
         Stream.of(new FrameMessage(new Frame(1, 2, 3, 4, -9, 5, 6, 7, true, List.of()), ACK_TO));
     Stream.concat(distinctFields, messages()).map(serializer::toBinary).forEach(checksum::update);
 
-    assertThat(messages().map(serializer::manifest).distinct()).containsExactly("F4", "A3");
+    assertThat(messages().map(serializer::manifest).distinct()).containsExactly("F4", "A4");
     assertThat(Long.toHexString(checksum.getValue()))
         .as("the checksum of the samples; a new format needs new manifests and a new mesh.protocol")
         .isEqualTo("683ada5f");
@@ -291,6 +291,7 @@ class LinkSerializerTest {
     assertThat(got.ackTo()).isEqualTo(wanted.ackTo());
     assertThat(got.frame())
         .usingRecursiveComparison()
+        .withEqualsForType(Slice::equals, Slice.class)
         .withEqualsForType(ByteBuffer::equals, ByteBuffer.class)
         .withEqualsForType(Arrays::equals, byte[].class)
         .isEqualTo(wanted.frame());
@@ -350,7 +351,7 @@ class LinkSerializerTest {
     bytes[kind] = 99;
 
     assertThatExceptionOfType(NotSerializableException.class)
-        .isThrownBy(() -> serializer.fromBinary(bytes, "A3"))
+        .isThrownBy(() -> serializer.fromBinary(bytes, "A4"))
         .withMessageContaining("unsupported reason kind: 99");
   }
 
@@ -365,10 +366,10 @@ class LinkSerializerTest {
     byte[] bytes = serializer.toBinary(ack(many));
 
     assertThat(bytes.length).isLessThan(64 * 1024);
-    AckMessage read = (AckMessage) serializer.fromBinary(bytes, "A3");
+    AckMessage read = (AckMessage) serializer.fromBinary(bytes, "A4");
     assertThat(read.ack().rejects()).hasSize(1000);
     AckMessage one = ack(List.of(new Reject(9, 1, why)));
-    assertThat(serializer.fromBinary(serializer.toBinary(one), "A3")).isEqualTo(one);
+    assertThat(serializer.fromBinary(serializer.toBinary(one), "A4")).isEqualTo(one);
   }
 
   private static AckMessage ack(List<Reject> rejects) {

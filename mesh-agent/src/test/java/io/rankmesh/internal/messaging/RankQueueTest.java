@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
-import io.rankmesh.internal.messaging.RankQueue.Attempt;
+import io.rankmesh.internal.messaging.Directory.Location;
+import io.rankmesh.internal.messaging.Directory.Location.Restart;
+import io.rankmesh.internal.messaging.RankQueue.Entry;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
@@ -26,19 +28,22 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The messages to one rank of a service. Each message is its own number. */
+/** The messages to one member that comes back. Each message is its own number. */
 class RankQueueTest {
   private static final long TIMEOUT = 100;
   private static final long LATE = 10;
   private static final ActorId MEMBER = new WorldId("s").proc(0).actor("s", 0);
   private static final FailureCause REFUSED = new FailureCause.NoSuchName(MEMBER);
-  private static final FailureCause EXPIRED = new FailureCause.ServiceUnavailable("no host");
+  private static final FailureCause EXPIRED = new FailureCause.MemberUnavailable("no host");
 
-  private final RankQueue queue = new RankQueue(TIMEOUT, LATE, 0);
+  private final RankQueue<Entry> queue = new RankQueue<>(TIMEOUT, LATE, Runnable::run, 0);
   private final List<Integer> begun = new ArrayList<>();
   private final Map<Integer, FailureCause> returned = new TreeMap<>();
   private Payload payload = payloadOf(1);
+  private Restart restart = Restart.BY_PROC;
   private int posted;
   private long now;
 
@@ -50,14 +55,22 @@ class RankQueueTest {
     IntStream.range(0, count).forEach(i -> post(Headers.NONE));
   }
 
-  private void ask(String id, long timeout) {
+  private Entry ask(String id, long timeout) {
     var replyTo =
         new ReplyAddress(
             "caller", id, Optional.empty(), false, 0, Duration.ofNanos(timeout), false);
-    post(new Headers(Labels.none(), Optional.empty(), Optional.of(replyTo), Optional.empty()));
+    return post(
+        new Headers(Labels.none(), Optional.empty(), Optional.of(replyTo), Optional.empty()));
   }
 
-  private void post(Headers headers) {
+  private Entry post(Headers headers) {
+    Entry entry = entry(headers);
+    queue.add(entry, /* maySend= */ false);
+    queue.onPosted(entry);
+    return entry;
+  }
+
+  private Entry entry(Headers headers) {
     int number = posted++;
     Outgoing.Listener outcome =
         new Outgoing.Listener() {
@@ -79,29 +92,32 @@ class RankQueueTest {
             headers);
     var message =
         new Outgoing(envelope, new Target(MEMBER.inbox(), Target.ANY_INCARNATION), outcome);
-    queue.add(
-        new RankQueue.Entry(message, (rank, node) -> Optional.empty(), Optional.empty(), now));
+    return new Entry(message, now);
   }
 
   private void runsAs(long incarnation) {
-    queue.locate(Optional.of(new Outbox.Location("node", incarnation, true)), now);
+    queue.setLocation(new Location.Running("node", incarnation, true, restart), now);
   }
 
-  private List<Attempt> sent() {
-    return Stream.generate(queue::next).takeWhile(Optional::isPresent).map(Optional::get).toList();
+  private List<Entry> sent() {
+    List<Entry> sent = new ArrayList<>();
+    while (queue.hasNext()) {
+      sent.add(queue.next());
+    }
+    return sent;
   }
 
   private void deliverAll() {
-    for (List<Attempt> next = sent(); !next.isEmpty(); next = sent()) {
+    for (List<Entry> next = sent(); !next.isEmpty(); next = sent()) {
       next.forEach(queue::onBegun);
     }
   }
 
   /** Delivers message 0, and returns the attempts for this many further messages. */
-  private List<Attempt> inFlight(int count) {
+  private List<Entry> inFlight(int count) {
     runsAs(1);
     post(1 + count);
-    List<Attempt> first = sent();
+    List<Entry> first = sent();
     assertThat(first).hasSize(1);
     queue.onBegun(first.get(0));
     return sent();
@@ -114,7 +130,7 @@ class RankQueueTest {
 
   @Test
   void aMovedRankGetsTheRefusedMessagesFirst() {
-    List<Attempt> old = inFlight(3);
+    List<Entry> old = inFlight(3);
     queue.onReturned(old.get(2), REFUSED, now);
     post(1);
     runsAs(2);
@@ -125,6 +141,58 @@ class RankQueueTest {
     deliverAll();
 
     assertThat(begun).containsExactly(0, 1, 2, 3, 4);
+  }
+
+  @Test
+  void theSenderSendsAMessageItselfUnlessAnotherOneWaits() {
+    inFlight(0);
+    assertThat(queue.add(entry(Headers.NONE), true)).isTrue();
+
+    post(1);
+
+    assertThat(queue.add(entry(Headers.NONE), true)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aConcurrentMessageMayPassARefusedOne(boolean isConcurrent) {
+    inFlight(0);
+    Entry first = entry(Headers.NONE);
+    Entry second = entry(Headers.NONE);
+    queue.add(first, true);
+    if (!isConcurrent) {
+      queue.onPosted(first);
+    }
+    queue.add(second, true);
+
+    queue.onBegun(second);
+    queue.onReturned(first, REFUSED, now);
+    runsAs(2);
+    deliverAll();
+
+    assertThat(begun.contains(1)).isEqualTo(isConcurrent);
+    assertThat(returned.containsKey(1)).isEqualTo(!isConcurrent);
+  }
+
+  @Test
+  void anOwnerNeedsNeitherAProbeNorAWindow() {
+    restart = Restart.BY_OWNER;
+    runsAs(1);
+    post(2 * RankQueue.WINDOW);
+
+    assertThat(sent()).hasSize(posted);
+  }
+
+  @Test
+  void aMemberThatIsGoneGetsNoFurtherAttempt() {
+    Entry open = inFlight(1).get(0);
+    post(1);
+
+    queue.setLocation(new Location.Gone(EXPIRED), now);
+    assertThat(open.bound).isDone();
+    queue.onReturned(open, REFUSED, now);
+
+    assertThat(returned).isEqualTo(Map.of(1, REFUSED, 2, EXPIRED));
   }
 
   @Test
@@ -139,10 +207,10 @@ class RankQueueTest {
 
   @Test
   void theWindowIsBoundedAndClosesForAnUnreachableRank() {
-    List<Attempt> window = inFlight(RankQueue.WINDOW + 5);
+    List<Entry> window = inFlight(RankQueue.WINDOW + 5);
     assertThat(window).hasSize(RankQueue.WINDOW);
 
-    queue.locate(Optional.of(new Outbox.Location("node", 1, false)), now);
+    queue.setLocation(new Location.Running("node", 1, false, restart), now);
     window.forEach(queue::onBegun);
 
     assertThat(sent()).hasSize(1);
@@ -152,7 +220,7 @@ class RankQueueTest {
   void fewLargeMessagesFillTheWindow() {
     payload = payloadOf(RankQueue.WINDOW_BYTES / 2);
 
-    List<Attempt> window = inFlight(5);
+    List<Entry> window = inFlight(5);
     assertThat(window).hasSize(2);
     queue.onBegun(window.get(0));
 
@@ -161,7 +229,7 @@ class RankQueueTest {
 
   @Test
   void aSilentOldNodeHoldsUpTheNewProcOnlyBriefly() {
-    Attempt lost = inFlight(1).get(0);
+    Entry lost = inFlight(1).get(0);
     post(1);
     runsAs(2);
     passes(LATE - 1);
@@ -179,7 +247,7 @@ class RankQueueTest {
   void onlyTheTimeWithoutAMemberCountsTowardTheTimeout() {
     inFlight(RankQueue.WINDOW + 1);
     passes(10 * TIMEOUT);
-    queue.locate(Optional.empty(), now);
+    queue.setLocation(new Location.ComingBack(true), now);
     passes(TIMEOUT - 1);
     assertThat(returned).isEmpty();
 
@@ -203,11 +271,14 @@ class RankQueueTest {
     inFlight(0);
     ask("open", 1);
     ask("refused", 1);
-    List<Attempt> attempts = sent();
+    List<Entry> attempts = sent();
     queue.onReturned(attempts.get(1), REFUSED, now);
-    ask("waiting", 1);
+    Entry waiting = ask("waiting", 1);
 
-    Stream.of("open", "refused", "waiting").forEach(ask -> queue.withdraw(ask, EXPIRED));
+    assertThat(
+            Stream.of(attempts.get(0), attempts.get(1), waiting)
+                .map(it -> queue.withdraw(it, EXPIRED)))
+        .containsExactly(false, true, true);
     assertThat(returned).containsOnlyKeys(2, 3);
     queue.onReturned(attempts.get(0), REFUSED, now);
 
@@ -226,10 +297,10 @@ class RankQueueTest {
       post(step < 20_000 && random.nextInt(4) == 0 ? 1 + random.nextInt(3) : 0);
       runsAs(1 + step / 100);
       passes(0);
-      for (Attempt attempt : sent()) {
+      for (Entry attempt : sent()) {
         int fate = random.nextInt(10);
         if (fate > 2) {
-          handled.add((Integer) attempt.entry.message.envelope().body().message());
+          handled.add((Integer) attempt.message().envelope().body().message());
         }
         FailureCause why = fate < 2 ? REFUSED : new FailureCause.Unknown();
         outcomes.add(
@@ -242,7 +313,7 @@ class RankQueueTest {
 
     assertThat(handled).isSorted().doesNotHaveDuplicates().hasSizeGreaterThan(posted / 2);
     assertThat(handled)
-        .allMatch(number -> !(returned.get(number) instanceof FailureCause.ServiceUnavailable));
+        .allMatch(number -> !(returned.get(number) instanceof FailureCause.MemberUnavailable));
     assertThat(Stream.concat(begun.stream(), returned.keySet().stream()))
         .hasSize(posted)
         .doesNotHaveDuplicates();

@@ -10,6 +10,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.Delivery;
+import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.core.Chunk;
 import io.rankmesh.internal.link.core.Chunk.Head;
 import io.rankmesh.internal.link.core.Chunk.PayloadType;
@@ -21,7 +22,7 @@ import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.ReassemblyMemory;
 import io.rankmesh.internal.link.core.Receiver;
 import io.rankmesh.internal.link.core.Target;
-import io.rankmesh.internal.messaging.Port;
+import io.rankmesh.internal.messaging.MailboxPort;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.internal.proc.lifecycle.MailboxMarker;
@@ -29,7 +30,6 @@ import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
 import java.time.Duration;
@@ -48,6 +48,7 @@ class DeliveryTest {
   private static final long SELF = 2;
   private static final Target TARGET = new Target(PortId.parse("train[3].trainer[0][0]"), 1);
 
+  private static TestNode node;
   private static ActorTestKit kit;
 
   private TestProbe<String> handled;
@@ -55,12 +56,14 @@ class DeliveryTest {
 
   @BeforeAll
   static void startKit() {
-    kit = TestKits.create();
+    node = new TestNode();
+    node.proc("train[3]").settle();
+    kit = node.kit;
   }
 
   @AfterAll
   static void stopKit() {
-    kit.shutdownTestKit();
+    node.close();
   }
 
   @BeforeEach
@@ -131,15 +134,17 @@ class DeliveryTest {
 
   /** Returns a message as a port puts it into a mailbox. */
   private static Delivery delivery(String text, Inbox inbox) {
-    Delivery[] made = new Delivery[1];
-    new Port(Router.get(kit.system())) {
-      @Override
-      protected Optional<FailureCause> accept(Arrival arrival) {
-        made[0] = arrival;
-        return Optional.empty();
-      }
-    }.receive(MessageEnvelope.of(Router.CLIENT, TARGET.port(), MessageBody.of(text)), inbox);
-    return made[0];
+    TestProbe<Delivery> mailbox = kit.createTestProbe();
+    LinkedProc proc = node.links.local(TARGET.port().owner().owner());
+    new MailboxPort(
+            Router.get(kit.system()),
+            proc,
+            TARGET.port(),
+            String.class,
+            mailbox.ref(),
+            MailboxPort.Kind.GUARDED)
+        .receive(MessageEnvelope.of(Router.CLIENT, TARGET.port(), MessageBody.of(text)), inbox);
+    return mailbox.receiveMessage();
   }
 
   /**

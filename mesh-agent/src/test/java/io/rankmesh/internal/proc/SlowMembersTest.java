@@ -6,8 +6,10 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.Directory;
+import io.rankmesh.internal.messaging.Directory.Location;
+import io.rankmesh.internal.messaging.Directory.Location.Restart;
 import io.rankmesh.internal.messaging.Receivers;
-import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.internal.proc.CastWorld.Heard;
 import io.rankmesh.internal.proc.TestCaster.Answers;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
@@ -102,14 +104,9 @@ class SlowMembersTest {
   }
 
   private Receivers agents(int... ranks) {
-    List<Target> inboxes =
-        IntStream.of(ranks)
-            .mapToObj(
-                rank -> new Target(world.id.proc(rank).actor(ProcMessage.AGENT_NAME, 0).inbox(), 1))
-            .toList();
-    Route route = new Route.ToNode(THERE.address());
-    return new Receivers(world.id, ProcMessage.AGENT_NAME, Optional.empty(), Map.of(route, inboxes))
-        .inLaneOf(CastWorld.ACTOR);
+    Directory there = agent -> new Location.Running(THERE.address(), 1, true, Restart.NEVER);
+    return Receivers.of(there, world.id, ProcMessage.AGENT_NAME, IntStream.of(ranks))
+        .inLane(Target.lane(world.id, CastWorld.ACTOR));
   }
 
   /** Starts a member that is busy until it is released. */

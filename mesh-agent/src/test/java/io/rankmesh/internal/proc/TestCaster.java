@@ -6,11 +6,12 @@ import akka.Done;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.messaging.Cast;
+import io.rankmesh.internal.messaging.Directory;
+import io.rankmesh.internal.messaging.Directory.Location;
+import io.rankmesh.internal.messaging.Directory.Location.Restart;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.ReplyRefs;
-import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.messaging.Template;
 import io.rankmesh.internal.time.AwakeClock;
@@ -21,9 +22,6 @@ import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -56,15 +54,14 @@ final class TestCaster {
   /** Returns the actors named {@code worker} on the procs with these incarnations, by rank. */
   static Receivers workers(
       WorldId world, Optional<Slice> slice, Map<Integer, Long> starts, IntFunction<TestNode> node) {
-    Map<Route, List<Target>> byRoute = new LinkedHashMap<>();
-    new TreeMap<>(starts)
-        .forEach(
-            (rank, start) ->
-                byRoute
-                    .computeIfAbsent(
-                        new Route.ToNode(node.apply(rank).address()), first -> new ArrayList<>())
-                    .add(new Target(world.proc(rank).actor(CastWorld.ACTOR, 0).inbox(), start)));
-    return new Receivers(world, CastWorld.ACTOR, slice, byRoute);
+    Directory directory =
+        member ->
+            new Location.Running(
+                node.apply(rank(member)).address(), starts.get(rank(member)), true, Restart.NEVER);
+    return slice.isPresent()
+        ? Receivers.of(directory, world, CastWorld.ACTOR, slice.get())
+        : Receivers.of(
+            directory, world, CastWorld.ACTOR, starts.keySet().stream().mapToInt(rank -> rank));
   }
 
   /** Returns the first incarnation of each rank. */
@@ -81,7 +78,8 @@ final class TestCaster {
   }
 
   void scatter(Receivers to, IntFunction<?> ofRank) {
-    Cast.ofEach(router, to, ofRank::apply).send(onReturned, Runnable::run);
+    Cast.ofEach(router, to, position -> ofRank.apply(to.ranks()[position]))
+        .send(onReturned, Runnable::run);
   }
 
   /** Sends one request, in which each receiver finds its own reply reference. */
@@ -99,14 +97,16 @@ final class TestCaster {
   <R> Answers askEach(Receivers to, BiFunction<Integer, ActorRef<R>, ?> request) {
     Answers answers = new Answers();
     BiFunction<Integer, String, ?> onNode =
-        (rank, at) ->
-            request.apply(rank, answers.refs.refOn(at, ReplyRefs.nameOf(answers.id, rank)));
+        (position, at) -> {
+          int rank = to.ranks()[position];
+          return request.apply(rank, answers.refs.refOn(at, ReplyRefs.nameOf(answers.id, rank)));
+        };
     return answers.of(Cast.ofEachNode(router, to, onNode), Optional.empty());
   }
 
   /** The replies to an ask, and a {@link AskFailure} for each failure. */
   final class Answers {
-    private final ReplyRefs refs = ReplyRefs.get(node.kit.system());
+    private final ReplyRefs refs = Router.get(node.kit.system()).replies();
     private final String id = refs.newName();
     private final TestProbe<Object> arrived = node.probe(Object.class);
 

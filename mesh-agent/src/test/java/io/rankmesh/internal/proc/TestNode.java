@@ -13,6 +13,7 @@ import io.rankmesh.admin.MeshLinks.NodeLinks;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.messaging.MessagingAtRest;
 import io.rankmesh.internal.messaging.ReplyRefs;
+import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
@@ -110,7 +111,7 @@ final class TestNode implements AutoCloseable {
 
   /** Returns a reference whose handler runs on the thread that sends a message to it. */
   <T> ActorRef<T> callback(Consumer<Object> handler) {
-    ReplyRefs refs = ReplyRefs.get(kit.system());
+    ReplyRefs refs = Router.get(kit.system()).replies();
     String name = refs.newName();
     refs.open(name, handler);
     return refs.ref(name);

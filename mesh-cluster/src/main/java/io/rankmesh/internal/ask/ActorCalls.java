@@ -1,6 +1,5 @@
 package io.rankmesh.internal.ask;
 
-import akka.actor.typed.ActorRef;
 import io.rankmesh.Gathered;
 import io.rankmesh.MeshException;
 import io.rankmesh.Reply;
@@ -9,10 +8,11 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.Status;
 import io.rankmesh.actor.StatusMesh;
 import io.rankmesh.internal.client.ClientSettings;
-import io.rankmesh.internal.client.RankLocations;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.ErrorText;
+import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
 import io.rankmesh.protocol.proc.MeshAgentMessage.GspawnResult;
@@ -21,7 +21,6 @@ import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.proc.ResourceMessage.RankStatus;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
-import io.rankmesh.protocol.proc.ResourceMessage.ResourceState;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Slice;
@@ -29,12 +28,10 @@ import io.rankmesh.topology.ValueMesh;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -48,16 +45,9 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
     this(world, name, Optional.empty());
   }
 
-  /** Returns the agents of these ranks, in rank order. */
-  public static Recipients agents(WorldClient world, IntStream ranks) {
-    return agents(world.locations(), ranks);
-  }
-
-  /** Returns the agents of these ranks at the given locations, in rank order. */
-  public static Recipients agents(RankLocations there, IntStream ranks) {
-    int[] chosen = ranks.toArray();
-    return Recipients.of(
-        there.group(ProcMessage.AGENT_NAME, IntStream.of(chosen)), IntStream.of(chosen));
+  /** Lets the requests to these agents keep their order with the messages to the actors. */
+  private Receivers inOrder(Receivers agents) {
+    return agents.inLane(Target.lane(world.id(), name));
   }
 
   /**
@@ -68,7 +58,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
    *     stopped
    */
   public CompletableFuture<List<GspawnResult.Success>> spawn(
-      Recipients agents,
+      Receivers agents,
       Slice members,
       String type,
       Payload params,
@@ -86,7 +76,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
                     expiresAfter,
                     spawnId,
                     replyTo));
-    return ask(agents.inLaneOf(name), spawn, world.settings().spawnTimeout())
+    return ask(inOrder(agents), spawn, world.settings().spawnTimeout())
         .thenCompose(this::allOrNone);
   }
 
@@ -100,19 +90,19 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
    */
   public CompletableFuture<Gathered<StopReport.Outcome>> stop(IntStream ranks, Duration timeout) {
     Timeouts.check(timeout);
-    Recipients agents = agents(world, ranks);
-    return stop(agents.inLaneOf(name), timeout).thenCompose(first -> abortSilent(agents, first));
+    Receivers agents = world.agents(ranks);
+    return stop(inOrder(agents), timeout).thenCompose(first -> abortSilent(agents, first));
   }
 
   private CompletableFuture<Gathered<StopReport.Outcome>> abortSilent(
-      Recipients agents, Gathered<StopReport.Outcome> first) {
+      Receivers agents, Gathered<StopReport.Outcome> first) {
     ValueMesh<Reply<StopReport.Outcome>> replies = first.replies();
     int[] silent =
         IntStream.range(0, agents.size()).filter(i -> isSilent(replies.get(i))).toArray();
     if (silent.length == 0) {
       return CompletableFuture.completedFuture(first);
     }
-    return stop(agents(world, IntStream.of(silent).map(i -> agents.ranks()[i])), Duration.ZERO)
+    return stop(world.agents(IntStream.of(silent).map(i -> agents.ranks()[i])), Duration.ZERO)
         .thenApply(
             second ->
                 ValueMesh.of(
@@ -136,14 +126,13 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
         && failure.cause() instanceof FailureCause.NoReply;
   }
 
-  private CompletableFuture<Gathered<StopReport.Outcome>> stop(
-      Recipients agents, Duration timeout) {
+  private CompletableFuture<Gathered<StopReport.Outcome>> stop(Receivers agents, Duration timeout) {
     AskMessages<ProcMessage, StopActorResult> stop =
         new AskMessages.OfEach<>(
             StopActorResult.class,
             (i, replyTo) ->
                 new MeshAgentMessage.StopActor(
-                    agents.proc(i).actor(name, 0),
+                    agents.member(i).owner().actor(name, 0),
                     spawnId,
                     timeout,
                     "requested by a client",
@@ -169,10 +158,25 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
             : StopReport.Outcome.STOPPED);
   }
 
-  /** Stops the actor like {@link #stop} and summarizes the outcomes. */
-  public CompletableFuture<StopReport> stopReport(IntStream ranks, Duration timeout) {
-    int[] chosen = ranks.sorted().toArray();
-    return stop(IntStream.of(chosen), timeout)
+  /**
+   * Stops the actor like {@link #stop} and summarizes the outcomes. Messages that wait for a
+   * restarting member first get the same time to reach it.
+   *
+   * @param onStop receives the result when the requests to stop have been sent
+   */
+  public CompletableFuture<StopReport> stopReport(
+      Slice ranks, Duration timeout, Consumer<CompletableFuture<?>> onStop) {
+    int[] chosen = ranks.baseRanks().sorted().toArray();
+    return world
+        .router()
+        .outbox()
+        .flush(world.members(name, ranks), timeout)
+        .thenCompose(
+            flushed -> {
+              var stopped = stop(IntStream.of(chosen), timeout);
+              onStop.accept(stopped);
+              return stopped;
+            })
         .thenApply(
             stopped ->
                 StopReport.of(
@@ -181,36 +185,18 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
 
   /** Returns the status of the actor according to the agents of these ranks, in rank order. */
   public CompletableFuture<StatusMesh> status(IntStream ranks) {
-    return query(ranks, RankStatus.class, ResourceMessage.GetRankStatus::new)
+    Receivers agents = world.agents(ranks);
+    AskMessages<ProcMessage, RankStatus> query =
+        new AskMessages.OfAll<>(
+            RankStatus.class,
+            replyTo -> new ResourceMessage.GetRankStatus(new ResourceName(name), replyTo));
+    return ask(agents, query, world.settings().inspectTimeout())
         .thenApply(
-            replies -> {
-              List<Status> all = new ArrayList<>();
-              replies.forEach((actor, reply) -> all.add(status(actor, reply)));
-              return new StatusMesh(ValueMesh.of(all.size(), all::get));
-            });
-  }
-
-  /** Returns the state of the actor according to the agents of these ranks, in rank order. */
-  CompletableFuture<Map<ActorId, Reply<ResourceState>>> states(IntStream ranks) {
-    return query(ranks, ResourceState.class, ResourceMessage.GetState::new);
-  }
-
-  private <R> CompletableFuture<Map<ActorId, Reply<R>>> query(
-      IntStream ranks, Class<R> replies, BiFunction<ResourceName, ActorRef<R>, ProcMessage> query) {
-    Recipients agents = agents(world, ranks);
-    ResourceName resource = new ResourceName(name);
-    return ask(
-            agents,
-            new AskMessages.OfAll<>(replies, replyTo -> query.apply(resource, replyTo)),
-            world.settings().inspectTimeout())
-        .thenApply(
-            gathered -> {
-              Map<ActorId, Reply<R>> byActor = new LinkedHashMap<>();
-              for (int i = 0; i < agents.size(); i++) {
-                byActor.put(agents.proc(i).actor(name, 0), gathered.replies().get(i));
-              }
-              return byActor;
-            });
+            all ->
+                ValueMesh.of(
+                    agents.size(),
+                    i -> status(agents.member(i).owner().actor(name, 0), all.replies().get(i))))
+        .thenApply(StatusMesh::new);
   }
 
   private Status status(ActorId actor, Reply<RankStatus> reply) {
@@ -227,10 +213,11 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
   }
 
   private <R> CompletableFuture<Gathered<R>> ask(
-      Recipients agents, AskMessages<ProcMessage, R> messages, Duration idleTimeout) {
+      Receivers agents, AskMessages<ProcMessage, R> messages, Duration idleTimeout) {
     Duration perMib = world.settings().timeoutPerMib();
-    return Gather.askOnly(
+    return Gather.ask(
         world,
+        world.controlPlaneClient().executor(),
         new Gather.Request<>(
             agents,
             messages,
@@ -239,7 +226,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
                 perMib),
             new AskTimeout(Timeouts.limited(idleTimeout), perMib),
             Optional.empty(),
-            ReplySink.gather(agents.size())));
+            ReplySink.gather(agents.size(), all -> all)));
   }
 
   private static boolean isUnanswered(Reply<?> reply) {
@@ -292,7 +279,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
           results.replies().values().stream()
               .filter(Reply.Failure.class::isInstance)
               .mapToInt(reply -> ((Reply.Failure<?>) reply).rank());
-      stop(agents(world, ranks).inLaneOf(name), world.settings().stopTimeout());
+      stop(inOrder(world.agents(ranks)), world.settings().stopTimeout());
     }
   }
 }

@@ -3,6 +3,7 @@ package io.rankmesh.internal.ask;
 import akka.actor.typed.ActorRef;
 import akka.pattern.StatusReply;
 import io.rankmesh.internal.messaging.Cast;
+import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.messaging.Template;
@@ -80,15 +81,15 @@ public sealed interface AskMessages<M, R> {
    *
    * @param ask identifies the ask; the name under which this node receives the replies
    */
-  record Caller(Router router, ReplyRefs refs, Recipients recipients, String ask) {
+  record Caller(Router router, ReplyRefs refs, Receivers receivers, String ask) {
     /** Creates the message once if it is a {@link Template}, and otherwise for each recipient. */
     <R> Prepared forAll(Function<ActorRef<R>, ?> message, boolean expectsStatus) {
-      ActorRef<R> placeholder = refs.ref(ask);
+      ActorRef<R> placeholder = refs.placeholder();
       Object template = message.apply(placeholder);
       Optional<String> slot = Template.slot(template, placeholder);
       Cast cast =
           slot.isPresent()
-              ? Cast.ofAll(router, recipients.group(), template)
+              ? Cast.ofAll(router, receivers, template)
               : this.<R>withOwnRefs((position, replyTo) -> message.apply(replyTo));
       return new Prepared(cast, slot, expectsStatus);
     }
@@ -96,11 +97,10 @@ public sealed interface AskMessages<M, R> {
     /** Creates each message with the reply reference that it will have on its recipient's node. */
     <R> Cast withOwnRefs(BiFunction<Integer, ActorRef<R>, ?> message) {
       BiFunction<Integer, String, ?> onNode =
-          (rank, node) ->
+          (position, node) ->
               message.apply(
-                  recipients.positions().applyAsInt(rank),
-                  refs.refOn(node, ReplyRefs.nameOf(ask, rank)));
-      return Cast.ofEachNode(router, recipients.group(), onNode);
+                  position, refs.refOn(node, ReplyRefs.nameOf(ask, receivers.ranks()[position])));
+      return Cast.ofEachNode(router, receivers, onNode);
     }
   }
 }

@@ -2,11 +2,10 @@ package io.rankmesh.internal.ask;
 
 import static java.util.Objects.requireNonNull;
 
+import akka.Done;
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
-import io.rankmesh.Reply;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.WorldEvent.ProcLost;
 import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
@@ -17,75 +16,75 @@ import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.concurrent.SerialExecutor;
 import io.rankmesh.internal.error.Throwables;
-import io.rankmesh.internal.messaging.Outbox;
+import io.rankmesh.internal.messaging.Receipt;
+import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.messaging.Router;
-import io.rankmesh.internal.messaging.SentRequests;
-import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
-import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.routing.AskFailure;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
-import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.ProcId;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one request to many recipients. Completes when each recipient has replied, been lost or
- * timed out. Nodes report their members that will not reply; the {@link WorldWatch} reports lost
- * procs.
+ * Sends one request to many receivers. Completes when each has replied, been lost or timed out.
+ * Nodes report their members that will not reply; the {@link WorldWatch} reports lost procs.
  *
  * <p>A gather is not an actor, because starting, watching and stopping one takes more messages than
- * a small request does. Events are handled one at a time and in order, on a dispatcher that adds
- * threads if the caller's sink or a large reply takes long.
+ * a small request does. It handles one event at a time, on the executor that it is given. The
+ * thread that has read the last reply also completes the result.
  */
-public final class Gather<R> implements WorldWatch.Listener {
+public final class Gather<R, T> implements WorldWatch.Listener {
+  private static final int MAX_DEFERRED_REPLIES = 64;
+  private static final int MAX_DEFERRED_BYTES = 4096;
 
+  private final WorldClient world;
   private final ActorSystem<?> system;
   private final Timing timing;
+  private final Receivers receivers;
+  private final ReplySink<R, T> sink;
   private final GatherState<R> state;
-  private final Recipients recipients;
-  private final CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> settled;
-  private final Queue<Cancellable> timers = new ConcurrentLinkedQueue<>();
   private final SerialExecutor events;
+  private final Queue<Cancellable> timers = new ConcurrentLinkedQueue<>();
+  private final CompletableFuture<T> result = new Callbacks.CallerFuture<>();
 
-  /** Where the requests to a service wait. Such a request survives the loss of its rank's proc. */
-  private final Optional<Outbox> outbox;
+  /**
+   * Completes just before the result, or fails on any thread, as when the ActorSystem terminates.
+   */
+  private final CompletableFuture<Done> ended;
 
-  private final SentRequests sent = new SentRequests();
+  private final Queue<MessageEnvelope> unread = new ConcurrentLinkedQueue<>();
 
-  /** The incarnation that has begun to handle the request, for each such rank of a service. */
-  private final Map<Integer, Long> delivered = new HashMap<>();
+  /** How many more replies may wait for the next event, instead of waking a thread each. */
+  private final AtomicInteger deferrable = new AtomicInteger();
 
-  private final String id;
-  private @Nullable WorldWatch watch; // set before the first event is handled
-
+  private volatile List<Receipt> receipts = List.of();
   private @Nullable Deadlines deadlines; // set before the first event is handled
   private boolean isAwaitingCauses;
 
   /**
-   * A request and its recipients.
+   * A request and its receivers.
    *
    * @param timeout maximum time for a reply
    * @param idleTimeout maximum time between two replies
    * @param caller the actor that asks; empty if the caller is not an actor on a proc
    */
   public record Request<R, T>(
-      Recipients recipients,
+      Receivers receivers,
       AskMessages<?, R> messages,
       AskTimeout timeout,
       AskTimeout idleTimeout,
@@ -100,110 +99,77 @@ public final class Gather<R> implements WorldWatch.Listener {
    */
   record Timing(LongSupplier clock, Duration lateReports) {}
 
-  /** Creates a gather that completes {@code settled} with the failures whose cause is unknown. */
-  Gather(
-      ActorSystem<?> system,
-      Timing timing,
-      Request<R, ?> request,
-      CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> settled) {
-    this.system = system;
-    this.events =
-        new SerialExecutor(
-            request.sink().callsApplication() ? Callbacks.threads() : MeshProps.executor(system));
+  private Gather(WorldClient world, Executor threads, Timing timing, Request<R, T> request) {
+    this.world = world;
+    this.system = world.controlPlaneClient().system();
     this.timing = timing;
-    this.settled = settled;
-    this.state = new GatherState<>(request, new PayloadCodec(system));
-    this.recipients = request.recipients();
-    this.outbox = recipients.group().outbox();
-    this.id = ReplyRefs.get(system).newName();
-  }
-
-  /** Sends a request to actors of a world, and diagnoses failures. */
-  public static <R, T> CompletableFuture<T> ask(WorldClient world, Request<R, T> request) {
-    if (world.service().isPresent()) {
-      return askOnly(
-          world, request); // the outbox names the cause, and a diagnosis would outlast the timeout
+    this.receivers = request.receivers();
+    this.sink = request.sink();
+    this.state = new GatherState<>(request, world.router().codec());
+    this.events = new SerialExecutor(threads);
+    this.ended = world.controlPlaneClient().pending();
+    if (sink.onlyCollects() && request.idleTimeout().equals(request.timeout())) {
+      deferrable.set(Math.min(receivers.size() - 1, MAX_DEFERRED_REPLIES));
     }
-    FailureDiagnosis diagnosis = new FailureDiagnosis(world, request.recipients());
-    Executor threads = request.sink().callsApplication() ? Callbacks.threads() : Runnable::run;
-    return send(world, request)
-        .thenCompose(diagnosis::of)
-        .thenApplyAsync(request.sink()::result, threads);
-  }
-
-  /** Sends a request like {@link #ask}, without diagnosing failures. */
-  static <R, T> CompletableFuture<T> askOnly(WorldClient world, Request<R, T> request) {
-    ReplySink<R, T> sink = request.sink();
-    return send(world, request).thenApply(settled -> sink.result(Map.of()));
-  }
-
-  private static <R> CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> send(
-      WorldClient world, Request<R, ?> request) {
-    Timing timing = new Timing(AwakeClock::nanos, world.settings().lateReportTimeout());
-    ActorSystem<?> system = world.controlPlaneClient().system();
-    Gather<R> gather = new Gather<>(system, timing, request, world.controlPlaneClient().pending());
-    if (!gather.settled.isDone()) { // already done if the ActorSystem has terminated
-      gather.start(request, world.watch());
-    }
-    return gather.settled;
   }
 
   /**
-   * Sends the request on the calling thread, so that it keeps its order relative to that thread's
+   * Sends a request on the calling thread, so that it keeps its order relative to that thread's
    * casts. The timeouts start when it has been serialized.
+   *
+   * @param threads deserialize the replies, and call the sink
    */
-  void start(Request<R, ?> request, WorldWatch world) {
-    events.runFirst(() -> watchAndSend(request, world));
+  public static <R, T> CompletableFuture<T> ask(
+      WorldClient world, Executor threads, Request<R, T> request) {
+    return ask(
+        world,
+        threads,
+        new Timing(AwakeClock::nanos, world.settings().lateReportTimeout()),
+        request);
   }
 
-  private void watchAndSend(Request<R, ?> request, WorldWatch world) {
-    try {
-      watch = world;
-      CachedWorld known = world.add(this);
-      Futures.always(settled, () -> world.remove(this));
-      if (outbox.isPresent()) {
-        send(request);
-      } else if (known.end().isPresent()) {
-        enqueue(() -> state.failOutstanding(known.end().get()));
-      } else {
-        onLost(
-            known
-                .notAlive()
-                .filter(rank -> rank.loss().isPresent())
-                .map(rank -> new ProcLost(rank.id(), rank.loss().get()))
-                .toList());
-        send(request);
-      }
-    } catch (Throwable e) { // such as an OutOfMemoryError for a large request
-      settled.completeExceptionally(Throwables.readable(e));
-    }
+  static <R, T> CompletableFuture<T> ask(
+      WorldClient world, Executor threads, Timing timing, Request<R, T> request) {
+    Gather<R, T> gather = new Gather<>(world, threads, timing, request);
+    gather.events.runFirst(() -> gather.start(request));
+    return gather.result;
   }
 
-  private void send(Request<R, ?> request) {
-    ReplyRefs refs = ReplyRefs.get(system);
-    String ask = id; // a request that referred to this gather would keep its replies in memory
-    if (!state.hasAllProcs() || state.isComplete()) {
-      enqueue(state::failAbsent);
-    }
+  private void start(Request<R, T> request) {
+    ReplyRefs refs = world.router().replies();
+    String id = refs.newName();
     Consumer<Object> handler = this::onMessage;
     refs.open(id, handler);
-    settled.whenComplete(
-        (failures, error) -> {
+    CachedWorld known = world.watch().add(this);
+    if (known.end().isPresent()) {
+      enqueue(() -> state.failOutstanding(known.end().get()));
+    } else {
+      apply(() -> send(request, refs, id));
+      known.notAlive().forEach(rank -> checkProc(rank.id()));
+    }
+    Executor callbacks = ended.isDone() ? Runnable::run : Callbacks.threads();
+    ended.whenComplete(
+        (done, error) -> {
+          world.watch().remove(this);
           refs.close(id, handler);
-          if (error != null) {
-            sent.close();
-            outbox.ifPresent(waiting -> waiting.withdraw(id, recipients.ranks()));
-          }
           timers.forEach(Cancellable::cancel);
+          if (error != null) {
+            receipts.forEach(Receipt::withdraw);
+            callbacks.execute(() -> result.completeExceptionally(new CompletionException(error)));
+          }
         });
-    Router router = Router.get(system);
+  }
+
+  private void send(Request<R, T> request, ReplyRefs refs, String id) {
+    Router router = world.router();
     AskMessages.Prepared messages =
-        request.messages().prepare(new AskMessages.Caller(router, refs, recipients, id));
+        request.messages().prepare(new AskMessages.Caller(router, refs, receivers, id));
     long bytes = messages.cast().transferBytes();
     Duration timeout = request.timeout().forSize(bytes);
     long sentAt = AwakeClock.nanos();
     long now = timing.clock().getAsLong();
     deadlines = new Deadlines(timeout, request.idleTimeout().forSize(bytes), now);
+    checkDeadlinesAfter(deadlines.remaining(now));
     ReplyAddress replyTo =
         new ReplyAddress(
             router.links().self(),
@@ -213,14 +179,9 @@ public final class Gather<R> implements WorldWatch.Listener {
             sentAt,
             timeout,
             request.timeout().isLongRunning());
-    messages.cast().recordIn(sent);
-    messages
-        .cast()
-        .send(
-            request.caller().orElse(Router.CLIENT),
-            Optional.of(replyTo),
-            returned -> onReturned(refs, ask, returned));
-    checkDeadlinesAfter(deadlines.remaining(now));
+    ActorId caller = request.caller().orElse(Router.CLIENT);
+    receipts =
+        messages.cast().send(caller, Optional.of(replyTo), back -> onReturned(refs, id, back));
   }
 
   /**
@@ -235,84 +196,90 @@ public final class Gather<R> implements WorldWatch.Listener {
 
   private void onMessage(Object message) {
     if (message instanceof MessageEnvelope reply) {
-      Payload payload = reply.body().payload().orElseThrow();
-      int rank = reply.sender().owner().rank().value();
-      enqueue(() -> onResult(() -> state.onReply(rank, payload)));
-    } else if (message instanceof Outbox.Delivered request) {
-      enqueue(
-          () -> {
-            delivered.put(request.rank(), request.incarnation());
-            failIfLost(request.rank());
-          });
+      unread.add(reply);
+      if (deferrable.decrementAndGet() < 0 || reply.body().size() > MAX_DEFERRED_BYTES) {
+        enqueue(this::readReplies);
+      }
     } else if (message instanceof AskFailure failure) {
-      enqueue(() -> onResult(() -> state.onFailure(failure)));
+      enqueue(() -> onFailure(failure));
     } else {
       system.log().debug("ignored a reply from an unknown sender: {}", message.getClass());
     }
   }
 
-  private void onResult(Runnable record) {
-    record.run();
+  private void readReplies() {
+    for (MessageEnvelope reply = unread.poll(); reply != null; reply = unread.poll()) {
+      state.onReply(reply.sender().owner().rank().value(), reply.body());
+      deadlines().onReply(timing.clock().getAsLong());
+    }
+  }
+
+  private void onFailure(AskFailure failure) {
+    state.onFailure(failure, world.watch().state());
     deadlines().onReply(timing.clock().getAsLong());
     if (state.hasHeldBack() && !isAwaitingCauses) {
-      isAwaitingCauses = true;
-      // Wait twice as long for the cause of the proc's exit, because it travels via the control
-      // plane.
-      schedule(timing.lateReports().multipliedBy(2), () -> enqueue(this::onCausesOverdue));
+      awaitCauses();
     }
+  }
+
+  /**
+   * Gives the control plane time to report the loss of a proc, which would explain a failure
+   * better. An agent fails only with its proc. For any other actor, it is enough to catch up with
+   * the control plane.
+   */
+  private void awaitCauses() {
+    isAwaitingCauses = true;
+    CompletableFuture<Done> overdue = new CompletableFuture<>();
+    schedule(timing.lateReports().multipliedBy(2), () -> overdue.complete(Done.getInstance()));
+    CompletableFuture<?> wait =
+        state.isToAgents() ? overdue : CompletableFuture.anyOf(overdue, world.watch().sync());
+    Futures.always(wait, () -> enqueue(this::onCausesOverdue));
   }
 
   private void onCausesOverdue() {
     isAwaitingCauses = false;
-    state.releaseHeldBack();
+    state.releaseHeldBack(world.watch().state());
   }
 
   @Override
   public void onChange(WorldDiff change) {
-    if (outbox.isPresent()) {
-      enqueue(() -> change.ranks().stream().forEach(this::failIfLost));
-      return;
-    }
-    onLost(change.ends());
+    change.ends().forEach(end -> enqueue(() -> checkProc(end.proc())));
     change.after().end().ifPresent(this::onTerminated);
   }
 
-  /** Fails the member of a service if the proc that has taken its request has ended. */
-  private void failIfLost(int rank) {
-    CachedRank now = requireNonNull(watch).state().rank(rank);
-    Optional.ofNullable(delivered.get(rank))
-        .flatMap(now::endOf)
-        .ifPresent(end -> onLost(new ProcLost(now.id(), end)));
-  }
-
-  private void onLost(List<ProcLost> procs) {
-    if (!procs.isEmpty()) {
-      enqueue(() -> procs.forEach(this::onLost));
+  /** Fails the receiver on a rank as soon as its request is bound to a proc that has ended. */
+  private void checkProc(ProcId proc) {
+    int position = receivers.position(proc.rank().value());
+    if (state.awaits(position) && !ended.isDone()) {
+      CachedRank rank = world.watch().state().rank(proc.rank().value());
+      receipts
+          .get(position)
+          .whenBound(
+              incarnation -> rank.endOf(incarnation).ifPresent(end -> onLost(position, end)));
     }
   }
 
   /**
-   * Fails the member on a lost proc. The failure of an actor is delayed if its proc was asked to
+   * Fails the receiver on a lost proc. The failure of an actor is delayed if its proc was asked to
    * stop or was replaced. The reply may still be in transit, or the request may be returned, which
    * proves that it was not handled.
    */
-  private void onLost(ProcLost lost) {
-    Runnable fail = () -> state.onLost(lost.proc(), lost.health());
-    boolean wasStopped =
-        lost.health().isStoppedOnRequest() || lost.health() instanceof ProcHealth.Superseded;
-    if (!wasStopped || recipients.areAgents()) {
+  private void onLost(int position, ProcHealth end) {
+    Runnable fail = () -> enqueue(() -> state.onLost(position, end));
+    boolean wasStopped = end.isStoppedOnRequest() || end instanceof ProcHealth.Superseded;
+    if (wasStopped && !state.isToAgents()) {
+      schedule(timing.lateReports(), fail);
+    } else {
       fail.run();
-    } else if (state.awaits(lost.proc())) {
-      schedule(timing.lateReports(), () -> enqueue(fail));
     }
   }
 
   /**
-   * Fails the outstanding recipients after their world has terminated. Waits briefly first, because
+   * Fails the outstanding receivers after their world has terminated. Waits briefly first, because
    * replies from their nodes may still be in transit.
    */
   private void onTerminated(TerminationCause cause) {
-    enqueue(() -> state.onWorldTerminated(cause));
+    enqueue(() -> state.releaseHeldBack(world.watch().state()));
     schedule(timing.lateReports(), () -> enqueue(() -> state.failOutstanding(cause)));
   }
 
@@ -339,57 +306,49 @@ public final class Gather<R> implements WorldWatch.Listener {
       checkDeadlinesAfter(Math.max(0, deadlines().remaining(timing.clock().getAsLong())));
       return;
     }
-    outbox.ifPresent(this::failUnsent);
-    for (int position : state.outstanding().toArray()) {
-      state.onTimeout(position, expired.get());
-    }
-  }
-
-  /**
-   * Withdraws the requests that still wait for their rank, and fails them as certainly undelivered.
-   */
-  private void failUnsent(Outbox waiting) {
-    sent.close();
-    int[] undelivered =
-        state
-            .outstanding()
-            .map(position -> recipients.ranks()[position])
-            .filter(rank -> !delivered.containsKey(rank))
-            .toArray();
-    waiting.withdraw(id, undelivered);
-    for (int rank : undelivered) {
-      if (!sent.contains(rank)) {
-        state.onFailure(AskFailure.undeliverable(rank, waiting.whyUnavailable(rank)));
+    CachedWorld known = world.watch().state();
+    state.releaseHeldBack(known);
+    for (int position : state.outstanding()) {
+      if (receipts.get(position).withdraw()) {
+        state.onUnsent(position);
+      } else {
+        state.onTimeout(position, expired.get(), known);
       }
     }
   }
 
   private void schedule(Duration delay, Runnable action) {
-    timers.add(system.scheduler().scheduleOnce(delay, action, MeshProps.executor(system)));
-    if (settled.isDone()) {
+    timers.add(
+        system.scheduler().scheduleOnce(delay, action, world.controlPlaneClient().executor()));
+    if (ended.isDone()) {
       timers.forEach(Cancellable::cancel);
     }
   }
 
   private void enqueue(Runnable change) {
+    deferrable.set(0);
     events.execute(() -> apply(change));
   }
 
   /**
-   * Applies a change to the state, and completes when no reply is outstanding. The sink runs the
-   * caller's code. If that throws, the gather fails with the same exception.
+   * Applies the unread replies and a change to the state, and completes when no reply is
+   * outstanding. If the caller's code throws in the sink or while it creates the request, the
+   * gather fails with the same exception.
    */
   private void apply(Runnable change) {
-    if (settled.isDone()) {
+    if (ended.isDone()) {
       return;
     }
     try {
+      readReplies();
       change.run();
       if (state.isComplete()) {
-        settled.complete(state.unexplained());
+        T value = sink.result();
+        ended.complete(Done.getInstance());
+        result.complete(value);
       }
     } catch (Throwable e) { // Kotlin and Scala also throw checked exceptions
-      settled.completeExceptionally(Throwables.readable(e));
+      ended.completeExceptionally(Throwables.readable(e));
     }
   }
 }

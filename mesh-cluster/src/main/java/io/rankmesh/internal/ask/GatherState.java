@@ -2,205 +2,191 @@ package io.rankmesh.internal.ask;
 
 import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.FailureCause.MemberUnavailable;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.cache.CachedRank;
+import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
+import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.wire.PayloadCodec;
+import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.AskFailure;
+import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.MeshName;
-import io.rankmesh.topology.ProcId;
+import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Tracks which recipients have replied and which have failed. The first result for each recipient
+ * Tracks which receivers have replied and which have failed. The first result for each receiver
  * wins.
  */
 final class GatherState<R> {
-  private final Recipients recipients;
+  private final Receivers receivers;
   private final Class<R> type;
   private final PayloadCodec codec;
   private final ReplySink<R, ?> sink;
-  private final BitSet replied = new BitSet();
-  private final SortedMap<Integer, Reply.Failure<R>> unexplained = new TreeMap<>();
-  private final Map<Integer, Reply.Failure<R>> heldBack = new HashMap<>();
-  private Optional<TerminationCause> termination = Optional.empty();
+  private final BitSet settled = new BitSet();
+
+  /** The failures that wait for a more precise cause. */
+  private final List<AskFailure> heldBack = new ArrayList<>();
+
   private int missing;
 
   GatherState(Gather.Request<R, ?> request, PayloadCodec codec) {
-    this.recipients = request.recipients();
+    this.receivers = request.receivers();
     this.type = request.messages().replies();
     this.codec = codec;
     this.sink = request.sink();
-    this.missing = recipients.size();
+    this.missing = receivers.size();
   }
 
   boolean isComplete() {
     return missing == 0;
   }
 
-  /** Returns the failures whose exact cause is not known, by position. */
-  SortedMap<Integer, Reply.Failure<R>> unexplained() {
-    return unexplained;
+  boolean isToAgents() {
+    return receivers.member(0).name().equals(ProcMessage.AGENT_NAME);
   }
 
-  /** Returns true if the rank of each recipient had a proc when the locations were read. */
-  boolean hasAllProcs() {
-    return recipients.group().size() == recipients.size();
+  /** Returns whether there is a receiver at this position that has neither replied nor failed. */
+  boolean awaits(int position) {
+    return position >= 0 && !settled.get(position);
   }
 
-  /** Fails the recipients whose rank had no proc when the locations were read. */
-  void failAbsent() {
-    BitSet there = new BitSet();
-    recipients.group().ranks().map(recipients.positions()).forEach(there::set);
-    for (int i = there.nextClearBit(0); i < recipients.size(); i = there.nextClearBit(i + 1)) {
-      FailureCause absent = new FailureCause.ProcLost(recipients.proc(i), "is not running");
-      settle(i, failure(i, absent, "no proc runs on this rank"));
-    }
+  /** Returns the positions of the receivers that have neither replied nor failed. */
+  int[] outstanding() {
+    return IntStream.range(0, receivers.size()).filter(this::awaits).toArray();
   }
 
   /** Deserializes and records the reply of a rank in the world. */
-  void onReply(int rank, Payload reply) {
-    int position = recipients.positions().applyAsInt(rank);
-    if (!isNew(position)) {
+  void onReply(int rank, MessageBody body) {
+    int position = receivers.position(rank);
+    if (!awaits(position)) {
       return;
     }
+    if (body.payload().isEmpty()
+        && type.isInstance(body.message())) { // immutable, and from this node
+      settle(position, new Reply.Value<>(type.cast(body.message())));
+      return;
+    }
+    Payload reply = body.payload().orElseGet(() -> codec.encode(body.message()));
     if (reply.manifest().equals(AskFailure.class.getName())) { // the error of a StatusReply
-      onFailure(codec.consume(reply, AskFailure.class));
+      fail(codec.consume(reply, AskFailure.class));
       return;
     }
     R value;
     try {
       value = codec.consume(reply, type);
     } catch (IllegalArgumentException | OutOfMemoryError e) {
-      onFailure(AskFailure.invalid(rank, e));
+      fail(AskFailure.invalid(rank, e));
       return;
     }
     settle(position, new Reply.Value<>(value));
   }
 
-  /** Returns whether a proc has a recipient that has neither replied nor failed. */
-  boolean awaits(ProcId proc) {
-    return isNew(recipients.positions().applyAsInt(proc.rank().value()));
-  }
-
-  /** Fails the recipient, if any, on a lost proc. */
-  void onLost(ProcId proc, ProcHealth health) {
-    int position = recipients.positions().applyAsInt(proc.rank().value());
-    if (isNew(position)) {
-      String message = describeLoss(proc, health, recipients.member(position));
-      settle(
-          position, new Reply.Failure<>(recipients.ranks()[position], health.loss(proc), message));
+  /** Records a reported failure, or holds it back if the loss of a proc may yet explain it. */
+  void onFailure(AskFailure failure, CachedWorld world) {
+    boolean isLoss =
+        failure.cause() instanceof FailureCause.ProcLost lost
+            && (isToAgents() || !lost.isPlanned());
+    if (!isLoss && !failure.mayHideLoss()) {
+      fail(failure);
+    } else if (world.end().isPresent() || world.rank(failure.rank()).live().isEmpty()) {
+      explain(failure, world);
+    } else {
+      heldBack.add(failure);
     }
   }
 
-  /** Returns why a proc, or an actor on it, no longer replies. */
-  static String describeLoss(ProcId proc, ProcHealth health, MeshName member) {
-    String cause = "proc " + proc + " " + health;
-    return member.equals(proc) ? cause : cause + "\n  so " + member + " cannot reply";
-  }
-
-  /**
-   * Records the termination of the world. It becomes the cause of the agents' failures that were
-   * still waiting for one.
-   */
-  void onWorldTerminated(TerminationCause cause) {
-    termination = Optional.of(cause);
-    heldBack.keySet().stream().filter(this::isNew).forEach(i -> settle(i, failure(i, cause)));
-    heldBack.clear();
-  }
-
-  /** Fails all outstanding recipients, because the world has terminated. */
-  void failOutstanding(TerminationCause cause) {
-    for (int i : outstanding().toArray()) {
-      settle(i, failure(i, cause));
-    }
-  }
-
-  /** Fails an outstanding recipient, because its timeout has expired. */
-  void onTimeout(int position, String why) {
-    Reply.Failure<R> failure = heldBack.remove(position);
-    if (failure == null) {
-      failure = failure(position, new FailureCause.NoReply(why), why);
-      unexplained.put(position, failure);
-    }
-    settle(position, failure);
-  }
-
-  /** Returns the positions of the recipients that have neither replied nor failed. */
-  IntStream outstanding() {
-    return IntStream.range(0, recipients.size()).filter(this::isNew);
-  }
-
-  /** Returns whether failures of agents are being held back until their cause is reported. */
   boolean hasHeldBack() {
     return !heldBack.isEmpty();
   }
 
-  /** Stops waiting for the causes of held-back failures, and records the failures as reported. */
-  void releaseHeldBack() {
-    heldBack.forEach(
-        (position, failure) -> {
-          if (isNew(position)) {
-            settle(position, failure);
-          }
-        });
+  /** Stops waiting for the causes of the held-back failures. */
+  void releaseHeldBack(CachedWorld world) {
+    heldBack.forEach(failure -> explain(failure, world));
     heldBack.clear();
   }
 
-  /**
-   * Records a failure that was reported for a recipient. The failure of an agent is held back,
-   * because an agent terminates only with its proc. The cause of the proc's loss follows soon, and
-   * is more precise.
-   */
-  void onFailure(AskFailure reported) {
-    int position = recipients.positions().applyAsInt(reported.rank());
-    if (!isNew(position)) {
-      return;
-    }
-    ActorId member = recipients.group().member(recipients.ranks()[position]);
-    FailureCause cause = reported.cause();
-    Reply.Failure<R> failure =
-        new Reply.Failure<>(reported.rank(), cause, member + ": " + reported.message());
-    if (cause instanceof FailureCause.ErrorReply
-        || cause instanceof FailureCause.InvalidReply
-        || cause instanceof FailureCause.ReplyLost) {
-      settle(position, failure);
-    } else if (recipients.areAgents()) {
-      heldBack.put(position, failure);
-      termination.ifPresent(this::onWorldTerminated);
-    } else if (cause.isPlanned()) {
-      settle(position, failure);
+  /** Records a failure with the end of its proc or world as the cause, if there is one. */
+  private void explain(AskFailure failure, CachedWorld world) {
+    int position = receivers.position(failure.rank());
+    Optional<ProcHealth> loss = world.rank(failure.rank()).loss();
+    if (loss.isPresent()) {
+      onLost(position, loss.get());
+    } else if (world.end().isPresent()) {
+      onTerminated(position, world.end().get());
     } else {
-      unexplained.put(position, failure);
-      settle(position, failure);
+      fail(failure);
     }
   }
 
-  private Reply.Failure<R> failure(int position, FailureCause cause, String why) {
-    return new Reply.Failure<>(
-        recipients.ranks()[position], cause, recipients.member(position) + ": " + why);
+  /** Fails a receiver, because its proc has ended. */
+  void onLost(int position, ProcHealth end) {
+    ActorId member = receivers.member(position);
+    String effect = isToAgents() ? "" : "\n  so " + member + " cannot reply";
+    fail(position, end.loss(member.owner()), "proc " + member.owner() + " " + end + effect);
   }
 
-  private Reply.Failure<R> failure(int position, TerminationCause cause) {
-    return new Reply.Failure<>(
-        recipients.ranks()[position],
-        new FailureCause.WorldTerminated(cause.how()),
-        recipients.member(position) + ": the world " + cause.how());
+  /** Fails all outstanding receivers, because the world has terminated. */
+  void failOutstanding(TerminationCause cause) {
+    for (int position : outstanding()) {
+      onTerminated(position, cause);
+    }
   }
 
-  private boolean isNew(int position) {
-    return position >= 0 && position < recipients.size() && !replied.get(position);
+  private void onTerminated(int position, TerminationCause termination) {
+    FailureCause cause = new FailureCause.WorldTerminated(termination.how());
+    fail(position, cause, name(position) + ": " + cause);
+  }
+
+  /** Fails a receiver for which the request has waited until its timeout. */
+  void onUnsent(int position) {
+    String why = receivers.directory().whyUnavailable(receivers.member(position));
+    fail(AskFailure.undeliverable(receivers.ranks()[position], new MemberUnavailable(why)));
+  }
+
+  /**
+   * Fails a receiver that has not replied in time. The text starts with what is known of its proc.
+   */
+  void onTimeout(int position, String why, CachedWorld world) {
+    CachedRank rank = world.rank(receivers.ranks()[position]);
+    String rootCause =
+        rank.loss()
+            .or(
+                () ->
+                    rank.proc()
+                        .map(ProcInfo::health)
+                        .filter(ProcHealth.Unreachable.class::isInstance))
+            .map(health -> "proc " + rank.id() + " " + health + "\n  so ")
+            .orElse("");
+    fail(position, new FailureCause.NoReply(why), rootCause + name(position) + ": " + why);
+  }
+
+  /** Returns the name of a receiver. An agent is named after its proc. */
+  private MeshName name(int position) {
+    return isToAgents() ? receivers.member(position).owner() : receivers.member(position);
+  }
+
+  private void fail(AskFailure failure) {
+    int position = receivers.position(failure.rank());
+    fail(position, failure.cause(), receivers.member(position) + ": " + failure.message());
+  }
+
+  private void fail(int position, FailureCause cause, String message) {
+    if (awaits(position)) {
+      settle(position, new Reply.Failure<>(receivers.ranks()[position], cause, message));
+    }
   }
 
   private void settle(int position, Reply<R> result) {
-    replied.set(position);
+    settled.set(position);
     missing--;
     sink.onReply(position, result);
   }

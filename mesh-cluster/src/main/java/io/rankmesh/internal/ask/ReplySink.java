@@ -6,10 +6,10 @@ import io.rankmesh.Gathered;
 import io.rankmesh.Reduced;
 import io.rankmesh.Reply;
 import io.rankmesh.topology.ValueMesh;
-import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 
 /**
  * Processes the replies to a request. Receives exactly one reply per position. Called by one thread
@@ -22,20 +22,16 @@ public interface ReplySink<R, T> {
   /** Processes the reply of the recipient at this position. */
   void onReply(int position, Reply<R> reply);
 
-  /**
-   * Returns the result when all recipients have replied or failed.
-   *
-   * @param explained more precise failures for some of the recipients
-   */
-  T result(Map<Integer, Reply.Failure<R>> explained);
+  /** Returns the result when all recipients have replied or failed. */
+  T result();
 
-  /** Returns whether this sink passes replies to a callback of the application, which may block. */
-  default boolean callsApplication() {
+  /** Returns whether the sink does nothing with a reply before it has all of them. */
+  default boolean onlyCollects() {
     return false;
   }
 
-  /** Collects all replies. */
-  static <R> ReplySink<R, Gathered<R>> gather(int size) {
+  /** Collects all replies, and converts them to the result. */
+  static <R, T> ReplySink<R, T> gather(int size, Function<Gathered<R>, T> result) {
     @SuppressWarnings("unchecked")
     Reply<R>[] replies = (Reply<R>[]) new Reply<?>[size];
     return new ReplySink<>() {
@@ -45,9 +41,14 @@ public interface ReplySink<R, T> {
       }
 
       @Override
-      public Gathered<R> result(Map<Integer, Reply.Failure<R>> explained) {
-        explained.forEach((position, failure) -> replies[position] = failure);
-        return new Gathered<>(ValueMesh.of(replies.length, position -> replies[position]));
+      public boolean onlyCollects() {
+        return true;
+      }
+
+      @Override
+      public T result() {
+        return result.apply(
+            new Gathered<>(ValueMesh.of(replies.length, position -> replies[position])));
       }
     };
   }
@@ -61,12 +62,7 @@ public interface ReplySink<R, T> {
       }
 
       @Override
-      public boolean callsApplication() {
-        return true;
-      }
-
-      @Override
-      public Done result(Map<Integer, Reply.Failure<R>> explained) {
+      public Done result() {
         return Done.getInstance();
       }
     };
@@ -93,13 +89,7 @@ public interface ReplySink<R, T> {
       }
 
       @Override
-      public boolean callsApplication() {
-        return true;
-      }
-
-      @Override
-      public Reduced<R> result(Map<Integer, Reply.Failure<R>> explained) {
-        failed.putAll(explained);
+      public Reduced<R> result() {
         return new Reduced<>(tree.result().orElse(identity), failed);
       }
     };

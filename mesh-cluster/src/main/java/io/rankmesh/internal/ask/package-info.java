@@ -1,8 +1,7 @@
 /**
  * Requests to many actors or agents. {@link io.rankmesh.internal.ask.Gather} sends a request and
- * waits, {@link io.rankmesh.internal.ask.GatherState} tracks who has replied, a {@link
- * io.rankmesh.internal.ask.ReplySink} processes the replies, and {@link
- * io.rankmesh.internal.ask.FailureDiagnosis} determines why members failed.
+ * waits, {@link io.rankmesh.internal.ask.GatherState} tracks who has replied or failed, and a
+ * {@link io.rankmesh.internal.ask.ReplySink} processes the replies.
  */
 @InternalApi
 package io.rankmesh.internal.ask;

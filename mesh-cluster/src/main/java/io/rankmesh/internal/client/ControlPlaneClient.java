@@ -63,6 +63,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import scala.concurrent.ExecutionContextExecutor;
 
 /** Sends requests of the public API to the control plane. Thread-safe. */
 public final class ControlPlaneClient {
@@ -80,6 +81,7 @@ public final class ControlPlaneClient {
   private final Supplier<String> contact;
   private final ClientSettings settings;
   private final Outage outage;
+  private final ExecutionContextExecutor executor;
   private final ActorRef<Done> terminationWatch;
   private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
   private final RequestedStops stops = new RequestedStops();
@@ -102,6 +104,7 @@ public final class ControlPlaneClient {
     this.system = system;
     this.controlPlane = controlPlane;
     this.contact = contact;
+    this.executor = MeshProps.executor(system);
     this.settings = ClientSettings.from(system.settings().config());
     this.outage =
         new Outage(
@@ -164,6 +167,11 @@ public final class ControlPlaneClient {
 
   public ClientSettings settings() {
     return settings;
+  }
+
+  /** Returns the executor of short tasks. */
+  public ExecutionContextExecutor executor() {
+    return executor;
   }
 
   Outage outage() {

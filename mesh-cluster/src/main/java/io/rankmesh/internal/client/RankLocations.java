@@ -1,29 +1,29 @@
 package io.rankmesh.internal.client;
 
-import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.link.NodeLost;
-import io.rankmesh.internal.link.core.Target;
-import io.rankmesh.internal.messaging.Receivers;
-import io.rankmesh.internal.messaging.Route;
+import io.rankmesh.internal.messaging.Directory;
+import io.rankmesh.internal.messaging.Directory.Location;
+import io.rankmesh.internal.messaging.Directory.Location.Restart;
+import io.rankmesh.internal.protocol.PendingRuns;
+import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Slice;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
-/** Finds the node of each rank in one {@link CachedWorld}, to route messages. */
-public record RankLocations(CachedWorld world) {
+/**
+ * Finds the proc of each rank in one {@link CachedWorld}. As a directory, it expects no actor to
+ * come back.
+ */
+public record RankLocations(CachedWorld world) implements Directory {
 
   /** Returns the newest proc of each rank that has had one, in rank order. */
   public List<ProcInfo> procs() {
@@ -67,43 +67,49 @@ public record RankLocations(CachedWorld world) {
     }
   }
 
-  /**
-   * Returns the routes to the named actor on each rank of a slice. Messages for a rank without a
-   * proc go back to their sender.
-   */
-  public Receivers group(String actor, Slice slice) {
-    return group(actor, Optional.of(slice), slice.baseRanks());
-  }
-
-  /** Returns the routes to the named actor on each of these ranks. Skips ranks without a proc. */
-  public Receivers group(String actor, IntStream ranks) {
-    return group(actor, Optional.empty(), ranks);
-  }
-
-  private Receivers group(String actor, Optional<Slice> slice, IntStream ranks) {
-    Map<Route, List<Target>> byRoute = new LinkedHashMap<>();
-    String lane = Target.lane(world.id(), actor);
-    for (int rank : ranks.sorted().toArray()) {
-      Optional<ProcInfo> proc = proc(rank);
-      if (proc.isPresent() || slice.isPresent()) {
-        ProcId id = world.id().proc(rank);
-        long incarnation = proc.map(it -> it.incarnation().number()).orElse(Target.ANY_INCARNATION);
-        Route route =
-            proc.map(this::route).orElseGet(() -> new Route.Back(new FailureCause.NoSuchName(id)));
-        byRoute
-            .computeIfAbsent(route, first -> new ArrayList<>())
-            .add(new Target(id.actor(actor, 0).inbox(), incarnation, lane));
-      }
+  @Override
+  public Location locate(ActorId member) {
+    CachedRank rank = world.rank(member.owner().rank().value());
+    if (rank.proc().isEmpty()) {
+      return new Location.Gone(new ProcLost(rank.id(), "is not running"));
     }
-    return new Receivers(world.id(), actor, slice, byRoute);
+    ProcInfo proc = rank.proc().get();
+    return rank.loss()
+        .filter(end -> !(end instanceof ProcHealth.ConnectionFailure)) // such a proc may rejoin
+        .map(end -> end.loss(rank.id()))
+        .or(() -> lossWithWorld(proc))
+        .<Location>map(Location.Gone::new)
+        .orElseGet(() -> running(proc, Restart.NEVER));
   }
 
-  private Route route(ProcInfo proc) {
-    return lossOfNode(proc)
-        .map(NodeLost::why)
-        .or(() -> lossWithWorld(proc))
-        .<Route>map(Route.Back::new)
-        .orElseGet(() -> new Route.ToNode(proc.node()));
+  static Location running(ProcInfo proc, Restart restart) {
+    return new Location.Running(
+        proc.node(),
+        proc.incarnation().number(),
+        proc.health() instanceof ProcHealth.Alive,
+        restart);
+  }
+
+  @Override
+  public String whyUnavailable(ActorId member) {
+    CachedRank rank = world.rank(member.owner().rank().value());
+    if (rank.live().isEmpty()) {
+      return "its rank is not running: "
+          + rank.pending().map(PendingRanks::activity).orElse(PendingRuns.WAITING)
+          + rank.loss().map(loss -> "; its last proc " + loss.summary()).orElse("");
+    }
+    ProcInfo proc = rank.live().get();
+    if (!(proc.health() instanceof ProcHealth.Alive)) {
+      return "its proc " + proc.health();
+    }
+    return "its member on "
+        + proc.node()
+        + " is busy, restarting or unreachable"
+        + rank.failures().stream()
+            .filter(failed -> failed.actor().equals(member))
+            .reduce((earlier, later) -> later)
+            .map(last -> "; it last failed at " + last.at() + ": " + last.cause())
+            .orElse("");
   }
 
   /** Returns the proc of a rank if it runs outside its host's JVM, and its node is not lost. */

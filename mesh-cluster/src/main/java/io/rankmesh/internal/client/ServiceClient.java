@@ -1,7 +1,5 @@
 package io.rankmesh.internal.client;
 
-import akka.Done;
-import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -16,32 +14,22 @@ import akka.cluster.ClusterEvent.MemberLeft;
 import akka.cluster.ClusterEvent.MemberRemoved;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.actor.FailureCause;
-import io.rankmesh.actor.FailureCause.ServiceUnavailable;
+import io.rankmesh.actor.FailureCause.MemberUnavailable;
 import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.PendingRanks;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.WorldDiff;
-import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Futures;
-import io.rankmesh.internal.host.ShutdownTimes;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.Directory;
+import io.rankmesh.internal.messaging.Directory.Location;
+import io.rankmesh.internal.messaging.Directory.Location.Restart;
 import io.rankmesh.internal.messaging.Outbox;
-import io.rankmesh.internal.messaging.Receivers;
-import io.rankmesh.internal.messaging.ReplyRefs;
-import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.protocol.PendingRuns;
-import io.rankmesh.topology.Slice;
-import io.rankmesh.topology.WorldId;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
+import io.rankmesh.topology.ActorId;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,16 +38,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's connection to one service, which lasts as long as the node. It tells the service's
- * {@link Outbox} where the ranks run, in whichever world has the name now. Thread-safe.
+ * A node's connection to one service, which lasts as long as the node. It tells the {@link Outbox}
+ * where the ranks run, in whichever world has the name now. Thread-safe.
  */
-public final class ServiceClient implements Outbox.Directory {
+public final class ServiceClient implements Directory {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceClient.class);
 
   private final ServiceSpec<?> declaration;
   private final WorldWatch watch;
   private final Links links;
-  private final Outbox outbox;
 
   /** The uids of the nodes that have left the cluster, but still have ranks in the cached world. */
   private final Set<Long> departed = ConcurrentHashMap.newKeySet();
@@ -68,29 +55,16 @@ public final class ServiceClient implements Outbox.Directory {
     this.declaration = declaration;
     this.watch = WorldWatch.ofName(client, declaration.id());
     this.links = Links.get(client.system());
-    this.outbox = new Outbox(Router.get(client.system()), ReplyRefs.get(client.system()), this);
   }
 
-  /**
-   * Subscribes to a service. When the node shuts down, its waiting messages get the phase in which
-   * Sharding flushes its own, and are then returned.
-   */
+  /** Subscribes to a service. */
   static ServiceClient start(ControlPlaneClient client, ServiceSpec<?> declaration) {
     ServiceClient service = new ServiceClient(client, declaration);
     service.watch.add(service::onChange);
     service.watch.start();
     service.cluster().ifPresent(service::followMembers);
-    Outbox outbox = service.outbox;
-
-    String task = "mesh-service-" + declaration.id();
-    CoordinatedShutdown shutdown = CoordinatedShutdown.get(client.system());
-    Duration linger = ShutdownTimes.of(client.system()).overtime();
-    shutdown.addTask(
-        CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
-        task,
-        () -> Background.completeOnTimeout(outbox.flush(), Done.getInstance(), linger));
-    shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), task, outbox::close);
-    Futures.always(client.pending(), outbox::close);
+    UnfinishedWork.get(client.system()); // flushes the outbox when the node shuts down
+    Futures.always(client.pending(), Router.get(client.system()).outbox()::close);
     return service;
   }
 
@@ -141,22 +115,7 @@ public final class ServiceClient implements Outbox.Directory {
   }
 
   public WorldClient world() {
-    return new WorldClient(watch, Router.get(watch.client().system()), Optional.of(this));
-  }
-
-  Receivers members(Slice slice) {
-    WorldId world = declaration.id();
-    List<Target> inboxes =
-        slice
-            .baseRanks()
-            .sorted()
-            .mapToObj(
-                rank ->
-                    new Target(
-                        world.proc(rank).actor(world.name(), 0).inbox(), Target.ANY_INCARNATION))
-            .toList();
-    return new Receivers(
-        world, world.name(), Optional.of(slice), Map.of(new Route.ToService(outbox), inboxes));
+    return new WorldClient(watch, Router.get(watch.client().system()), this);
   }
 
   private void onChange(WorldDiff change) {
@@ -168,31 +127,24 @@ public final class ServiceClient implements Outbox.Directory {
         .boxed()
         .flatMap(rank -> change.after().rank(rank).live().stream())
         .forEach(proc -> links.known(proc.node(), proc.incarnation().nodeUid()));
-    outbox.onChange();
   }
 
   @Override
-  public Optional<Outbox.Location> locate(int rank) {
+  public Location locate(ActorId member) {
     CachedWorld world = watch.state();
-    return world
-        .rank(rank)
-        .live()
-        .filter(any -> world.isCreated() && conflictWith(world).isEmpty())
+    if (!world.isCreated()) {
+      return new Location.ComingBack(!isAlone());
+    }
+    Optional<FailureCause> conflict = conflictWith(world);
+    if (conflict.isPresent()) {
+      return new Location.Gone(conflict.get());
+    }
+    CachedRank rank = world.rank(member.owner().rank().value());
+    return rank.live()
         .filter(proc -> !departed.contains(proc.incarnation().nodeUid()))
-        .map(
-            proc ->
-                new Outbox.Location(
-                    proc.node(),
-                    proc.incarnation().number(),
-                    proc.health() instanceof ProcHealth.Alive));
-  }
-
-  @Override
-  public boolean hasNoHost(int rank) {
-    CachedWorld world = watch.state();
-    return world.isCreated()
-        ? world.rank(rank).pending().filter(PendingRuns::awaitHost).isPresent()
-        : isAlone();
+        .map(proc -> RankLocations.running(proc, Restart.BY_PROC))
+        .orElseGet(
+            () -> new Location.ComingBack(rank.pending().filter(PendingRuns::awaitHost).isEmpty()));
   }
 
   /** Returns whether this node is a host, and its cluster has no other member. */
@@ -204,36 +156,11 @@ public final class ServiceClient implements Outbox.Directory {
   }
 
   @Override
-  public FailureCause whyUnavailable(int rank) {
+  public String whyUnavailable(ActorId member) {
     CachedWorld world = watch.state();
-    return new ServiceUnavailable(
-        world.isCreated()
-            ? describe(world.rank(rank))
-            : "the service has not started; it needs the control plane, and a node with the role mesh-host that has declared it");
-  }
-
-  private static String describe(CachedRank rank) {
-    if (rank.live().isEmpty()) {
-      return "its rank is not running: "
-          + rank.pending().map(PendingRanks::activity).orElse(PendingRuns.WAITING)
-          + rank.loss().map(loss -> "; its last proc " + loss.summary()).orElse("");
-    }
-    ProcInfo proc = rank.live().get();
-    if (!(proc.health() instanceof ProcHealth.Alive)) {
-      return "its proc " + proc.health();
-    }
-    return "its member on "
-        + proc.node()
-        + " is busy, restarting or unreachable"
-        + rank.failures().stream()
-            .reduce((earlier, later) -> later)
-            .map(last -> "; it last failed at " + last.at() + ": " + last.cause())
-            .orElse("");
-  }
-
-  @Override
-  public Optional<FailureCause> conflict() {
-    return conflictWith(watch.state());
+    return world.isCreated()
+        ? new RankLocations(world).whyUnavailable(member)
+        : "the service has not started; it needs the control plane, and a node with the role mesh-host that has declared it";
   }
 
   private Optional<FailureCause> conflictWith(CachedWorld world) {
@@ -253,7 +180,7 @@ public final class ServiceClient implements Outbox.Directory {
   }
 
   private Optional<FailureCause> refusal(String why) {
-    return Optional.of(new ServiceUnavailable("service " + declaration.id() + ": " + why));
+    return Optional.of(new MemberUnavailable("service " + declaration.id() + ": " + why));
   }
 
   /** Renews the subscription early, because a new control plane sends no updates before that. */

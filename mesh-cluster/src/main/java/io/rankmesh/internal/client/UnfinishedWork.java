@@ -9,6 +9,9 @@ import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.concurrent.SerialExecutor;
+import io.rankmesh.internal.host.ShutdownTimes;
+import io.rankmesh.internal.messaging.Outbox;
+import io.rankmesh.internal.messaging.Router;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks a node's running jobs and handlers: return handlers and the listeners of owners. Closing
- * the mesh warns of those jobs, and waits for the handlers.
+ * the mesh warns of those jobs, and waits for the handlers. When the node shuts down, its waiting
+ * messages get the phase in which Sharding flushes its own, and are then returned.
  */
 public final class UnfinishedWork implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(UnfinishedWork.class);
@@ -55,14 +59,21 @@ public final class UnfinishedWork implements Extension {
   }
 
   private UnfinishedWork(ActorSystem<?> system) {
-    CoordinatedShutdown.get(system)
-        .addTask(
-            CoordinatedShutdown.PhaseBeforeServiceUnbind(),
-            "mesh-unfinished-work",
-            () -> {
-              warn();
-              return CompletableFuture.completedFuture(Done.getInstance());
-            });
+    Outbox outbox = Router.get(system).outbox();
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
+        "mesh-outbox",
+        () -> outbox.flush(ShutdownTimes.of(system).overtime()));
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "mesh-outbox", outbox::close);
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseBeforeServiceUnbind(),
+        "mesh-unfinished-work",
+        () -> {
+          warn();
+          return CompletableFuture.completedFuture(Done.getInstance());
+        });
   }
 
   public static UnfinishedWork get(ActorSystem<?> system) {

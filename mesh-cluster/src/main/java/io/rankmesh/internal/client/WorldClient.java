@@ -1,7 +1,5 @@
 package io.rankmesh.internal.client;
 
-import static java.util.Objects.requireNonNull;
-
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Adapter;
@@ -10,14 +8,15 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
-import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.internal.messaging.Directory;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
@@ -29,9 +28,7 @@ import io.rankmesh.topology.WorldId.WorldRef;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * A client's connection to one world. Thread-safe.
@@ -39,11 +36,12 @@ import java.util.function.Supplier;
  * <p>Its messages never reach a later world of the same name: the {@link WorldWatch} follows one
  * world uid, and messages address procs by incarnation numbers, which no later world reuses.
  *
- * @param service present for a service, whose messages do reach the later worlds of its name
+ * @param directory finds the members of actor meshes. That of a service also finds those in later
+ *     worlds.
  */
-public record WorldClient(WorldWatch watch, Router router, Optional<ServiceClient> service) {
+public record WorldClient(WorldWatch watch, Router router, Directory directory) {
   public WorldClient(WorldWatch watch) {
-    this(watch, Router.get(watch.client().system()), Optional.empty());
+    this(watch, Router.get(watch.client().system()), watch.directory());
   }
 
   public ControlPlaneClient controlPlaneClient() {
@@ -63,9 +61,7 @@ public record WorldClient(WorldWatch watch, Router router, Optional<ServiceClien
   }
 
   public Shape shape() {
-    return service.isPresent()
-        ? service.get().declaration().shape()
-        : watch.state().summary().shape();
+    return watch.state().summary().shape();
   }
 
   /** Returns where the procs run now. */
@@ -73,34 +69,14 @@ public record WorldClient(WorldWatch watch, Router router, Optional<ServiceClien
     return new RankLocations(watch.state());
   }
 
-  private record Located(CachedWorld state, Receivers group) {}
-
-  /**
-   * Returns a supplier of the routes to the actors that {@code locate} selects. It caches them
-   * until the world's state changes.
-   */
-  public Supplier<Receivers> group(Function<RankLocations, Receivers> locate) {
-    CachedWorld first = watch.state();
-    AtomicReference<Located> last =
-        new AtomicReference<>(new Located(first, locate.apply(new RankLocations(first))));
-    return () -> {
-      Located known = requireNonNull(last.get());
-      CachedWorld current = watch.state();
-      if (known.state() != current) {
-        known = new Located(current, locate.apply(new RankLocations(current)));
-        last.set(known);
-      }
-      return known.group();
-    };
+  /** Returns the members of an actor mesh. */
+  public Receivers members(String actor, Slice slice) {
+    return Receivers.of(directory, id(), actor, slice);
   }
 
-  /** Returns a supplier of the members of an actor mesh. */
-  public Supplier<Receivers> members(String actor, Slice slice) {
-    if (service.isPresent()) {
-      Receivers members = service.get().members(slice);
-      return () -> members;
-    }
-    return group(now -> now.group(actor, slice));
+  /** Returns the agents of these ranks, in rank order. */
+  public Receivers agents(IntStream ranks) {
+    return Receivers.of(watch.directory(), id(), ProcMessage.AGENT_NAME, ranks);
   }
 
   /**

@@ -20,7 +20,6 @@ import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldRef;
@@ -52,6 +51,7 @@ public final class WorldWatch implements WorldSubscription.Listener {
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
   private final CompletableFuture<ActorRef<WorldSubscription.Command>> subscription =
       new CompletableFuture<>();
+  private final WorldDirectory directory = new WorldDirectory(this);
   private volatile CachedWorld state;
 
   /**
@@ -96,6 +96,10 @@ public final class WorldWatch implements WorldSubscription.Listener {
 
   public ControlPlaneClient client() {
     return client;
+  }
+
+  public WorldDirectory directory() {
+    return directory;
   }
 
   public WorldRef ref() {
@@ -148,10 +152,7 @@ public final class WorldWatch implements WorldSubscription.Listener {
     CompletableFuture<Done> synced = client.pending();
     subscriber().tell(new WorldSubscription.Sync(synced));
     // The caller's stages must not run on the subscription's thread, which they could block.
-    return Futures.always(
-            CompletableFuture.anyOf(terminated, synced),
-            () -> {},
-            MeshProps.executor(client.system()))
+    return Futures.always(CompletableFuture.anyOf(terminated, synced), () -> {}, client.executor())
         .thenApply(
             any -> {
               synced.complete(Done.getInstance());

@@ -5,16 +5,16 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.MeshException;
 import io.rankmesh.Ownership;
+import io.rankmesh.StopReport;
 import io.rankmesh.internal.ask.ActorCalls;
-import io.rankmesh.internal.ask.Recipients;
 import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.RankLocations;
 import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.messaging.Cast;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.protocol.Timeouts;
-import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.proc.MeshAgentMessage.GspawnResult;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -36,6 +36,7 @@ import java.util.stream.IntStream;
  *
  * @param slice the ranks of the actor mesh
  * @param name name of the actor on each rank
+ * @param paramsOnRestart by rank in the world; empty to restart members with {@code params}
  * @param ownership the failure policy, the owner of the actor mesh and its timeout
  * @param spawnId distinguishes these actors from those of the same name from other spawns
  */
@@ -45,13 +46,14 @@ public record MemberSpawner(
     String name,
     String type,
     Payload params,
+    Optional<IntFunction<?>> paramsOnRestart,
     Ownership ownership,
     Optional<String> spawnId)
     implements MemberCalls {
 
   /** Spawns the actor on all ranks or on none, then its supervisor. */
   public CompletableFuture<SupervisorHandle> spawn() {
-    return start(world.locations(), slice.baseRanks()).thenApply(this::supervise);
+    return start(world.locations(), slice.baseRanks(), params).thenApply(this::supervise);
   }
 
   private SupervisorHandle supervise(List<MeshMember> members) {
@@ -69,12 +71,12 @@ public record MemberSpawner(
             this));
   }
 
-  private CompletableFuture<List<MeshMember>> start(RankLocations locations, IntStream ranks) {
-    int[] chosen = ranks.toArray();
-    Recipients agents = ActorCalls.agents(locations, IntStream.of(chosen));
+  private CompletableFuture<List<MeshMember>> start(
+      RankLocations locations, IntStream ranks, Payload payload) {
+    Receivers agents = Receivers.of(locations, world.id(), ProcMessage.AGENT_NAME, ranks);
     CompletableFuture<List<GspawnResult.Success>> spawned =
-        calls().spawn(agents, slice, type, params, Optional.of(firstOwnerTimeout()));
-    keepAliveUntil(spawned, chosen);
+        calls().spawn(agents, slice, type, payload, Optional.of(firstOwnerTimeout()));
+    keepAliveUntil(spawned, agents);
     return spawned.thenApply(
         started ->
             started.stream()
@@ -91,38 +93,32 @@ public record MemberSpawner(
    * Sends keepalives until the spawn completes. The first members could otherwise stop while large
    * parameters are still on their way to other ranks.
    */
-  private void keepAliveUntil(CompletableFuture<?> spawned, int[] ranks) {
+  private void keepAliveUntil(CompletableFuture<?> spawned, Receivers agents) {
     ActorSystem<?> system = world.controlPlaneClient().system();
     Duration timeout = firstOwnerTimeout();
     Duration interval = Timeouts.limited(timeout.dividedBy(3));
-    Consumer<Duration> keepalive = keepalive(ranks);
     Cancellable timer =
         system
             .scheduler()
             .scheduleWithFixedDelay(
-                interval, interval, () -> keepalive.accept(timeout), MeshProps.executor(system));
+                interval,
+                interval,
+                () -> keepAlive(agents, timeout),
+                world.controlPlaneClient().executor());
     Futures.always(spawned, timer::cancel);
   }
 
   @Override
-  public Consumer<Duration> keepalive() {
-    return keepalive(slice.baseRanks().toArray());
+  public void keepAlive(Duration timeout) {
+    keepAlive(world.agents(slice.baseRanks()), timeout);
   }
 
-  /**
-   * Returns a function that sends a keepalive to the members on these ranks, even after a proc has
-   * restarted.
-   */
-  private Consumer<Duration> keepalive(int[] ranks) {
-    Supplier<Receivers> agents =
-        world.group(locations -> locations.group(ProcMessage.AGENT_NAME, IntStream.of(ranks)));
+  private void keepAlive(Receivers agents, Duration timeout) {
     // The world watch reports failures, so neither replies nor undelivered keepalives are needed.
     ActorRef<ResourceState> nobody = world.controlPlaneClient().system().ignoreRef();
-    return timeout -> {
-      var keepalive =
-          new ResourceMessage.KeepaliveGetState(new ResourceName(name), spawnId, timeout, nobody);
-      Cast.ofAll(world.router(), agents.get(), keepalive).send(returned -> {}, Runnable::run);
-    };
+    var keepalive =
+        new ResourceMessage.KeepaliveGetState(new ResourceName(name), spawnId, timeout, nobody);
+    Cast.ofAll(world.router(), agents, keepalive).send(returned -> {}, Runnable::run);
   }
 
   /** Stops the previous member on this proc, and spawns a new one. */
@@ -135,13 +131,24 @@ public record MemberSpawner(
     }
     return calls()
         .stop(IntStream.of(rank), world.settings().stopTimeout())
-        .thenCompose(stopped -> start(locations, IntStream.of(rank)))
+        .thenComposeAsync(
+            stopped -> start(locations, IntStream.of(rank), restartParams(rank)),
+            Callbacks.threads())
         .thenApply(started -> started.get(0));
+  }
+
+  private Payload restartParams(int rank) {
+    return paramsOnRestart.map(of -> world.router().codec().encode(of.apply(rank))).orElse(params);
   }
 
   @Override
   public CompletableFuture<?> stop() {
     return calls().stop(slice.baseRanks(), world.settings().stopTimeout());
+  }
+
+  @Override
+  public CompletableFuture<StopReport> stopGracefully(Consumer<CompletableFuture<?>> onStop) {
+    return calls().stopReport(slice, world.settings().stopTimeout(), onStop);
   }
 
   private ActorCalls calls() {

@@ -7,9 +7,10 @@ import io.rankmesh.MemberReplacement;
 import io.rankmesh.MeshFailure;
 import io.rankmesh.Ownership.FailurePolicy;
 import io.rankmesh.Restarts;
-import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
+import io.rankmesh.internal.client.WorldDirectory;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +30,7 @@ import java.util.stream.IntStream;
  * failures of its {@linkplain SupervisedRank ranks}: decides which members to restart, and when the
  * mesh has failed. Methods that record an event return the member failures that it reveals.
  */
-final class MeshSupervision {
+final class MeshSupervision implements WorldDirectory.Owner {
   private final String mesh;
   private final FailurePolicy policy;
   private final Restarts limit;
@@ -87,6 +88,13 @@ final class MeshSupervision {
     }
   }
 
+  @Override
+  public boolean hasMemberOn(ProcInfo proc) {
+    SupervisedRank rank = requireNonNull(ranks.get(proc.proc()));
+    return rank.stage() == SupervisedRank.Stage.RUNNING
+        && rank.latest().incarnation() == proc.incarnation().number();
+  }
+
   /**
    * Applies a new state of the world to the members on the changed ranks, and returns their new
    * failures.
@@ -102,7 +110,7 @@ final class MeshSupervision {
 
   /**
    * Updates the member of a proc, and returns its new failures. They count toward the restart
-   * limit, unless the proc was only silent.
+   * limit, except for the loss of the proc, which its world limits.
    */
   List<MemberFailure> update(ProcId proc, Function<SupervisedRank, List<MemberFailure>> input) {
     SupervisedRank rank = ranks.get(proc);
@@ -114,7 +122,7 @@ final class MeshSupervision {
     down.compute(proc, (same, was) -> rank.stage() == SupervisedRank.Stage.RUNNING ? null : rank);
     failures.addAll(news);
     for (MemberFailure failure : news) {
-      if (failure.proc().filter(ProcHealth::isLostToSilence).isPresent()) {
+      if (failure.proc().isPresent()) {
         continue;
       }
       deaths

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.supervision;
 
 import static io.rankmesh.Ownership.FailurePolicy.FAIL_MESH;
+import static java.util.Objects.requireNonNull;
 
 import akka.Done;
 import akka.actor.DeadLetterSuppression;
@@ -17,6 +18,7 @@ import io.rankmesh.Ownership;
 import io.rankmesh.Ownership.FailurePolicy;
 import io.rankmesh.Restarts;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.internal.ask.ProcUnavailableException;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.client.UnfinishedWork;
 import io.rankmesh.internal.client.WorldWatch;
@@ -30,17 +32,19 @@ import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
  * Supervises one actor mesh on its owner's node. Sends keepalives to the members, receives their
- * failures and applies the owner's {@link FailurePolicy}. {@link MeshSupervision} decides, and
- * {@link MemberRestarts} replaces members.
+ * failures and applies the owner's {@link FailurePolicy}. {@link MeshSupervision} decides.
  *
  * <p>Stops when the actor mesh terminates. If the mesh has failed, the actor first logs the {@link
  * MeshFailure} and passes it to the owner. An actor that watches it and does not handle {@code
@@ -48,6 +52,7 @@ import org.slf4j.Logger;
  */
 public final class MeshSupervisor {
   private final ActorContext<Command> context;
+  private final ActorRef<Command> self;
   private final Timers<Command> timers;
   private final Logger log;
   private final Settings settings;
@@ -55,7 +60,8 @@ public final class MeshSupervisor {
   private final CompletableFuture<MeshFailure> failure;
   private final CompletableFuture<Done> terminated;
   private final MeshSupervision mesh;
-  private final MemberRestarts restarts;
+  private final Map<ProcId, CompletableFuture<MeshMember>> restarts =
+      new HashMap<>(); // in progress
   private final Optional<Consumer<MemberFailure>> failureListener;
 
   /** Calls the listeners in order, and completes the futures that must wait for those calls. */
@@ -63,7 +69,7 @@ public final class MeshSupervisor {
 
   private final List<CompletableFuture<List<MemberFailure>>> queries = new ArrayList<>();
   private final MemberCalls calls;
-  private final Consumer<Duration> keepalive;
+
   private long keepaliveAtNanos = System.nanoTime();
   private boolean hasStopped;
 
@@ -77,11 +83,9 @@ public final class MeshSupervisor {
    */
   record Stops(CompletableFuture<?> stop) implements Command {}
 
-  record Restarted(MeshMember successor) implements Command {}
+  private record RestartEnded(ProcId proc) implements Command {}
 
-  record RestartFailed(ProcId proc, Throwable why) implements Command {}
-
-  record BackoffElapsed(ProcId proc) implements Command {}
+  private record BackoffElapsed(ProcId proc) implements Command {}
 
   private record OwnerTerminated() implements Command {}
 
@@ -121,6 +125,7 @@ public final class MeshSupervisor {
       ActorContext<Command> context,
       Timers<Command> timers,
       Settings settings,
+      MeshSupervision mesh,
       Executor threads,
       CompletableFuture<MeshFailure> failure,
       CompletableFuture<Done> terminated) {
@@ -129,38 +134,22 @@ public final class MeshSupervisor {
     this.timers = timers;
     this.log = context.getLog();
     this.settings = settings;
-    ActorRef<Command> self = context.getSelf();
+    this.self = context.getSelf();
     this.listener = diff -> self.tell(new Changed(diff));
     this.failure = failure;
     this.terminated = terminated;
     this.calls = settings.calls();
     this.callbacks = new SerialExecutor(threads);
     this.failureListener = settings.ownership().failureListener();
-    this.keepalive = calls.keepalive();
-    FailurePolicy policy = settings.ownership().policy();
-    this.mesh =
-        new MeshSupervision(
-            settings.mesh(),
-            settings.world().state(),
-            policy,
-            settings.members(),
-            settings.restarts(),
-            System::nanoTime);
-    this.restarts = new MemberRestarts(context.getSelf(), timers, mesh, settings);
+    this.mesh = mesh;
   }
 
   static SupervisorHandle start(MemberSpawner spawner, Settings settings) {
     CompletableFuture<MeshFailure> failure = new CompletableFuture<>();
     CompletableFuture<Done> terminated = new CompletableFuture<>();
+    UnfinishedWork work = UnfinishedWork.get(spawner.world().controlPlaneClient().system());
     // The actor creates the listeners' queue, so that they get the ActorSystem's class loader.
-    Behavior<Command> behavior =
-        Behaviors.setup(
-            context ->
-                create(
-                    settings,
-                    UnfinishedWork.get(context.getSystem()).newHandlerQueue(),
-                    failure,
-                    terminated));
+    Behavior<Command> behavior = create(settings, work::newHandlerQueue, failure, terminated);
     ActorRef<Command> ref = spawner.world().controlPlaneClient().start(behavior, "supervisor");
     return new SupervisorHandle(spawner, ref, failure, terminated);
   }
@@ -168,14 +157,29 @@ public final class MeshSupervisor {
   /** Creates the behavior. It completes the futures as {@link SupervisorHandle} describes. */
   static Behavior<Command> create(
       Settings settings,
-      Executor threads,
+      Supplier<Executor> threads,
       CompletableFuture<MeshFailure> failure,
       CompletableFuture<Done> terminated) {
+    FailurePolicy policy = settings.ownership().policy();
+    MeshSupervision mesh =
+        new MeshSupervision(
+            settings.mesh(),
+            settings.world().state(),
+            policy,
+            settings.members(),
+            settings.restarts(),
+            System::nanoTime);
+    if (policy == FailurePolicy.REPLACE_RANK) { // before the owner can send its first message
+      settings
+          .members()
+          .forEach(member -> settings.world().directory().register(member.actor(), mesh));
+    }
     return Behaviors.setup(
         context ->
             Timers.withTimers(
                 timers ->
-                    new MeshSupervisor(context, timers, settings, threads, failure, terminated)
+                    new MeshSupervisor(
+                            context, timers, settings, mesh, threads.get(), failure, terminated)
                         .start()));
   }
 
@@ -192,8 +196,7 @@ public final class MeshSupervisor {
     return Behaviors.receive(Command.class)
         .onMessage(SendKeepalive.class, due -> onSendKeepalive())
         .onMessage(Changed.class, changed -> onChanged(changed.diff()))
-        .onMessage(Restarted.class, restarted -> onRestarted(restarted.successor()))
-        .onMessage(RestartFailed.class, failed -> advance(restarts.onFailed(failed)))
+        .onMessage(RestartEnded.class, ended -> onRestartEnded(ended.proc()))
         .onMessage(
             BackoffElapsed.class,
             elapsed -> advance(mesh.update(elapsed.proc(), SupervisedRank::backoffElapsed)))
@@ -215,7 +218,7 @@ public final class MeshSupervisor {
           settings.mesh(),
           gap.toMillis());
     }
-    keepalive.accept(settings.ownerTimeout());
+    calls.keepAlive(settings.ownerTimeout());
     return Behaviors.same();
   }
 
@@ -232,7 +235,7 @@ public final class MeshSupervisor {
         && settings.ownership().policy() != FAIL_MESH) {
       failures.forEach(failure -> log.error("{}", failure));
     }
-    restarts.advance();
+    mesh.takeDue().forEach(this::restart);
     if (!queries.isEmpty() && !mesh.isReplacingOnRequest()) {
       List<MemberFailure> current = List.copyOf(mesh.failures());
       queries.forEach(query -> callbacks.execute(() -> query.complete(current)));
@@ -241,15 +244,37 @@ public final class MeshSupervisor {
     return then(next);
   }
 
+  private void restart(ProcId proc, long incarnation) {
+    CompletableFuture<MeshMember> start = calls.restart(proc, incarnation);
+    restarts.put(proc, start);
+    Futures.always(start, () -> self.tell(new RestartEnded(proc)));
+  }
+
   /**
-   * Records and announces a restarted member. If the actor mesh is stopping, {@link #await} stops
-   * the member instead.
+   * If the actor mesh is stopping, {@link #await} stops the new member, which is then not
+   * announced.
    */
-  private Behavior<Command> onRestarted(MeshMember successor) {
-    restarts.onStarted(successor.proc());
+  private Behavior<Command> onRestartEnded(ProcId proc) {
+    CompletableFuture<MeshMember> start = requireNonNull(restarts.remove(proc));
     if (!mesh.isKeptAlive()) {
       return advance(List.of());
     }
+    Throwable error = start.handle((successor, thrown) -> thrown).join();
+    return error == null
+        ? onRestarted(start.join())
+        : onRestartFailed(proc, Throwables.unwrap(error));
+  }
+
+  private Behavior<Command> onRestartFailed(ProcId proc, Throwable error) {
+    timers.startSingleTimer(proc, new BackoffElapsed(proc), settings.retry());
+    Throwable cause = Throwables.readable(error);
+    String why = cause instanceof MeshException ? Throwables.message(cause) : cause.toString();
+    boolean isStopping =
+        cause.getCause() instanceof ProcUnavailableException lost && lost.isStopping();
+    return advance(mesh.restartFailed(proc, isStopping ? Optional.empty() : Optional.of(why)));
+  }
+
+  private Behavior<Command> onRestarted(MeshMember successor) {
     MemberReplacement replacement = mesh.replacement(successor.proc());
     log.info("{}", replacement);
     call(settings.ownership().replacementListener(), replacement);
@@ -302,9 +327,9 @@ public final class MeshSupervisor {
   }
 
   private Behavior<Command> onOwnerTerminated() {
-    if (mesh.stopping()) {
+    if (mesh.isKeptAlive()) {
       log.info("{}: the owner has terminated; stopping the actor mesh", settings.mesh());
-      await(calls.stop());
+      calls.stopGracefully(stop -> self.tell(new Stops(stop)));
     }
     return Behaviors.same();
   }
@@ -317,23 +342,33 @@ public final class MeshSupervisor {
   }
 
   /**
-   * Waits until the mesh has stopped, including members whose restart finishes after the stop. That
-   * can take long, because the stop waits behind earlier messages to the members.
+   * Returns the waiting messages, and waits until the mesh has stopped, including members whose
+   * restart finishes after the stop. That can take long, because the stop waits behind earlier
+   * messages to the members.
    */
   private void await(CompletableFuture<?> stop) {
     timers.cancel(SendKeepalive.class);
+    returnWaitingMessages();
     CompletableFuture<?> stopped = stop;
-    if (!restarts.inProgress().isEmpty()) {
+    if (!restarts.isEmpty()) {
       stopped =
           Futures.attempt(
-                  CompletableFuture.allOf(
-                      restarts.inProgress().toArray(CompletableFuture<?>[]::new)))
+                  CompletableFuture.allOf(restarts.values().toArray(CompletableFuture<?>[]::new)))
               .thenCompose(started -> Futures.attempt(stop))
               .thenCompose(first -> calls.stop());
     }
-    ActorRef<Command> self = context.getSelf();
     stopped.whenComplete(
         (any, error) -> self.tell(new Stopped(Optional.ofNullable(error).map(Throwables::unwrap))));
+  }
+
+  private void returnWaitingMessages() {
+    String why =
+        mesh.afterStop() == MeshSupervision.Next.FAIL
+            ? "its actor mesh has ended after " + mesh.failure().first()
+            : "its actor mesh was stopped";
+    settings
+        .members()
+        .forEach(member -> settings.world().directory().unregister(member.actor(), mesh, why));
   }
 
   private Behavior<Command> onStopped(Stopped stopped) {
@@ -354,6 +389,7 @@ public final class MeshSupervisor {
    */
   private Behavior<Command> onPostStop() {
     settings.world().remove(listener);
+    returnWaitingMessages();
     callbacks.execute(() -> terminated.complete(Done.getInstance()));
     if (!hasStopped) {
       callbacks.execute(

@@ -26,8 +26,8 @@ import java.util.function.Supplier;
 final class SupervisedRank {
   private final boolean restarts;
   private final Supplier<Instant> lastFailureAt;
-  private MeshMember latest;
-  private Stage stage = Stage.RUNNING;
+  private volatile MeshMember latest; // senders read this and the stage
+  private volatile Stage stage = Stage.RUNNING;
   private long incarnation; // newest known incarnation of the proc
   private Optional<MemberFailure> failure = Optional.empty();
   private Instant actorFailedAt = Instant.MIN; // keeps one failure from counting twice

@@ -4,6 +4,7 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.MemberFailure;
 import io.rankmesh.MeshFailure;
+import io.rankmesh.StopReport;
 import io.rankmesh.internal.supervision.MeshSupervisor.GetFailures;
 import io.rankmesh.internal.supervision.MeshSupervisor.Stops;
 import java.util.List;
@@ -33,11 +34,8 @@ public record SupervisorHandle(
     return CompletableFuture.anyOf(result, terminated).thenApply(any -> result.getNow(List.of()));
   }
 
-  /**
-   * Notifies the supervisor that {@code stop} stops the whole mesh gracefully. The supervisor then
-   * no longer sends keepalives.
-   */
-  public void stopsBy(CompletableFuture<?> stop) {
-    ref.tell(new Stops(stop));
+  /** Stops the whole mesh gracefully. The supervisor then no longer sends keepalives. */
+  public CompletableFuture<StopReport> stop() {
+    return spawner.stopGracefully(stop -> ref.tell(new Stops(stop)));
   }
 }

@@ -10,23 +10,23 @@ import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.Gathered;
 import io.rankmesh.Reply;
+import io.rankmesh.actor.FailureCause.MemberUnavailable;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.Events;
 import io.rankmesh.internal.client.ScriptedControlPlane;
-import io.rankmesh.internal.client.WorldWatch;
-import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.messaging.Directory;
+import io.rankmesh.internal.messaging.Directory.Location;
+import io.rankmesh.internal.messaging.Directory.Location.Restart;
 import io.rankmesh.internal.messaging.Receivers;
-import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.testing.Defect;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,14 +46,13 @@ class GatherTest {
   private static final ManualTime TIME = ManualTime.get(KIT.system());
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private final CompletableFuture<SortedMap<Integer, Reply.Failure<String>>> settled =
-      new CompletableFuture<>();
+  private CompletableFuture<Gathered<String>> settled;
   private final Set<Integer> replied = ConcurrentHashMap.newKeySet();
   private final Set<Integer> timestamped = ConcurrentHashMap.newKeySet();
   private Runnable callersCode = () -> {};
   private final ReplySink<String, Gathered<String>> sink =
       new ReplySink<>() {
-        private final ReplySink<String, Gathered<String>> answers = ReplySink.gather(2);
+        private final ReplySink<String, Gathered<String>> answers = ReplySink.gather(2, all -> all);
 
         @Override
         public void onReply(int position, Reply<String> answer) {
@@ -63,14 +62,14 @@ class GatherTest {
         }
 
         @Override
-        public Gathered<String> result(Map<Integer, Reply.Failure<String>> explained) {
-          return answers.result(explained);
+        public Gathered<String> result() {
+          return answers.result();
         }
       };
   private List<ProbeProc<Ask>> members = List.of();
   private final ScriptedControlPlane controlPlane =
       new ScriptedControlPlane(KIT, Events.world(Events.ALIVE, Events.ALIVE));
-  private final WorldWatch watch = controlPlane.world().watch();
+  private final WorldClient world = controlPlane.world();
   private final AtomicLong clock = new AtomicLong();
   private AskTimeout timeout = AskTimeout.fixed(HOUR);
   private byte[] data = new byte[0];
@@ -95,7 +94,6 @@ class GatherTest {
     assertThat(failures())
         .containsExactly(
             "proc train[1] was killed by signal 9\n  so train[1].echo[0] cannot reply");
-    assertThat(Waiting.get(settled)).isEmpty();
   }
 
   @Test
@@ -110,8 +108,7 @@ class GatherTest {
   }
 
   @Test
-  @DisplayName(
-      "PA-23: a member that terminates fails immediately, and its cause is looked up later")
+  @DisplayName("PA-23: a member that terminates fails immediately")
   void aMemberThatEndsFailsAtOnce() {
     gather();
     end(0);
@@ -119,7 +116,6 @@ class GatherTest {
     passTimeUntilSettled();
 
     assertThat(failures()).containsExactly("train[0].echo[0]: has terminated");
-    assertThat(Waiting.get(settled)).containsOnlyKeys(0);
   }
 
   @Test
@@ -179,7 +175,6 @@ class GatherTest {
     assertThat(failures())
         .containsExactly(
             "train[0].echo[0]: the world was stopped", "train[1].echo[0]: the world was stopped");
-    assertThat(Waiting.get(settled)).isEmpty();
   }
 
   @Test
@@ -257,6 +252,19 @@ class GatherTest {
   }
 
   @Test
+  @DisplayName("AM-10: a timeout names an unreachable proc, and waits for nobody")
+  void aTimeoutIsDiagnosedFromWhatIsKnown() {
+    gather();
+    controlPlane.publish(Events.lost(0, Events.UNREACHABLE));
+
+    pass(HOUR);
+
+    assertThat(Waiting.get(settled).failures().get(0))
+        .startsWith("proc train[0] is unreachable")
+        .contains("did not reply");
+  }
+
+  @Test
   @DisplayName("an explicit timeout does not grow")
   void anExplicitTimeoutDoesNotGrow() {
     timeout = AskTimeout.fixed(Duration.ofSeconds(1));
@@ -275,20 +283,21 @@ class GatherTest {
     members.get(0).probe.expectMessageClass(Ask.class).replyTo().tell("1");
     passTimeUntilSettled();
 
-    assertThat(failures()).containsExactly("train[0].echo[0]: no proc runs on this rank");
+    assertThat(failures())
+        .containsExactly("train[0].echo[0]: the request could not be delivered: no node");
   }
 
   @ParameterizedTest
   @EnumSource(Defect.class)
   void aGatherFailsWithWhatItsSinkThrows(Defect defect) {
     callersCode = defect::raise;
-    CompletableFuture<?> result = settled.copy();
+
     gather();
 
     answer(0);
 
     passTimeUntilSettled();
-    assertThatThrownBy(() -> Waiting.get(result)).hasStackTraceContaining(defect.text());
+    assertThatThrownBy(() -> Waiting.get(settled)).hasStackTraceContaining(defect.text());
   }
 
   private void gather() {
@@ -313,12 +322,12 @@ class GatherTest {
 
   /** Returns the actors with this name, starting at this rank. */
   private static Receivers group(String actor, int first) {
-    List<Target> inboxes =
-        IntStream.range(first, 2)
-            .mapToObj(i -> new Target(rank(i).actor(actor, 0).inbox(), ProbeProc.LIFE))
-            .toList();
-    Route here = new Route.ToNode(KIT.system().address().toString());
-    return new Receivers(rank(0).world(), actor, Optional.empty(), Map.of(here, inboxes));
+    Location here =
+        new Location.Running(
+            KIT.system().address().toString(), ProbeProc.LIFE, true, Restart.NEVER);
+    Location gone = new Location.Gone(new MemberUnavailable("no node"));
+    Directory directory = member -> member.owner().rank().value() < first ? gone : here;
+    return Receivers.of(directory, rank(0).world(), actor, IntStream.range(0, 2));
   }
 
   private void ask(Receivers group, Duration idleTimeout) {
@@ -326,14 +335,9 @@ class GatherTest {
         new AskMessages.OfAll<>(String.class, replyTo -> new Ask(data, replyTo));
     Gather.Request<String, Gathered<String>> request =
         new Gather.Request<>(
-            Recipients.of(group, IntStream.range(0, 2)),
-            inquiry,
-            timeout,
-            AskTimeout.fixed(idleTimeout),
-            Optional.empty(),
-            sink);
+            group, inquiry, timeout, AskTimeout.fixed(idleTimeout), Optional.empty(), sink);
     Gather.Timing timing = new Gather.Timing(this::now, lateReports);
-    new Gather<>(KIT.system(), timing, request, settled).start(request, watch);
+    settled = Gather.ask(world, world.controlPlaneClient().executor(), timing, request);
   }
 
   /** The gather reads the clock after it has passed a reply to the sink. */
@@ -380,11 +384,11 @@ class GatherTest {
 
   private List<String> failures() {
     passTimeUntilSettled();
-    return sink.result(Map.of()).failures();
+    return settled.join().failures();
   }
 
   private List<String> values() {
     passTimeUntilSettled();
-    return sink.result(Map.of()).valuesOrThrow().values();
+    return settled.join().valuesOrThrow().values();
   }
 }

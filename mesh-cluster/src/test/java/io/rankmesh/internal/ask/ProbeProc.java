@@ -22,7 +22,7 @@ import java.util.Optional;
 
 /** A proc with one actor on the node of a test kit. The actor forwards its messages to a probe. */
 final class ProbeProc<M> implements LinkedProc {
-  static final long LIFE = 7;
+  static final long LIFE = 1;
 
   final TestProbe<M> probe;
   private final ActorId actor;

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
-import io.rankmesh.Reply;
 import io.rankmesh.StopReport;
-import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.Events;
 import io.rankmesh.internal.client.ScriptedControlPlane;
@@ -15,14 +13,11 @@ import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.proc.ResourceMessage.GetState;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Slice;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -50,7 +45,7 @@ class SilentAgentTest {
   void aSpawnThatTimesOutIsStopped() {
     var spawned =
         calls.spawn(
-            ActorCalls.agents(world, IntStream.of(0)),
+            world.agents(IntStream.of(0)),
             Slice.all(world.shape()),
             "type",
             world.controlPlaneClient().codec().encode("weights"),
@@ -67,7 +62,7 @@ class SilentAgentTest {
   @Test
   @DisplayName("a member whose stop had to overtake earlier casts is reported as aborted")
   void anOvertakingStopAborts() {
-    var stopped = calls.stopReport(IntStream.of(0), Duration.ZERO);
+    var stopped = calls.stopReport(Slice.ofRank(world.shape(), 0), Duration.ZERO, stop -> {});
     agent.probe.expectMessageClass(StopActor.class);
 
     Waiting.untilAsserted(
@@ -78,22 +73,6 @@ class SilentAgentTest {
         });
 
     assertThat(Waiting.get(stopped).ranks().values()).containsExactly(StopReport.Outcome.ABORTED);
-  }
-
-  @Test
-  @DisplayName("the diagnosis of a failed ask waits only once for a silent agent")
-  void aDiagnosisWaitsOnce() {
-    Recipients members =
-        Recipients.of(world.locations().group("a", IntStream.of(0)), IntStream.of(0));
-    Reply.Failure<String> late = new Reply.Failure<>(0, new FailureCause.NoReply("late"), "late");
-
-    passTimeUntilDone(
-        new FailureDiagnosis(world, members)
-            .of(new TreeMap<>(Map.of(0, late)))
-            .toCompletableFuture());
-
-    agent.probe.expectMessageClass(GetState.class);
-    agent.probe.expectNoMessage();
   }
 
   private void passTimeUntilDone(CompletableFuture<?> result) {

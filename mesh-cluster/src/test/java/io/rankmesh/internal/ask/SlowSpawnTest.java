@@ -80,6 +80,7 @@ class SlowSpawnTest {
         "a",
         "type",
         world.controlPlaneClient().codec().encode("weights"),
+        Optional.empty(),
         Ownership.stopAllOnFailure(),
         SPAWN);
   }

@@ -12,9 +12,8 @@ import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.internal.link.core.Target;
-import io.rankmesh.internal.messaging.Receivers;
-import io.rankmesh.internal.messaging.Route;
+import io.rankmesh.internal.messaging.Directory.Location;
+import io.rankmesh.internal.messaging.Directory.Location.Restart;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.ProcId.ProcAddress;
@@ -22,7 +21,6 @@ import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
@@ -31,17 +29,6 @@ import org.junit.jupiter.api.Test;
 class RankLocationsTest {
   private static final Shape SHAPE = Shape.parse("node=10,slot=2");
   private static final Slice ALL = Slice.all(SHAPE);
-
-  @Test
-  @DisplayName("AM-3: the members on one node share a route")
-  void membersOnANodeShareARoute() {
-    Receivers group = locations().group("a", ALL);
-
-    assertThat(group.byRoute()).hasSize(10);
-    assertThat(group.byRoute().get(new Route.ToNode("n1")))
-        .containsExactly(
-            new Target(group.member(2).inbox(), 7), new Target(group.member(3).inbox(), 7));
-  }
 
   @Test
   @DisplayName("SA-8: a slice contains the ranks whose procs have a label")
@@ -65,13 +52,8 @@ class RankLocationsTest {
     world.apply(joined(1, 9, "akka://new"));
 
     RankLocations moved = new RankLocations(world.state());
-    Receivers after = moved.group("a", IntStream.range(0, 3));
-    assertThat(after.byRoute())
-        .containsExactly(
-            Map.entry(new Route.ToNode("n0"), List.of(new Target(after.member(0).inbox(), 7))),
-            Map.entry(
-                new Route.ToNode("akka://new"), List.of(new Target(after.member(1).inbox(), 9))),
-            Map.entry(new Route.ToNode("n1"), List.of(new Target(after.member(2).inbox(), 7))));
+    assertThat(locate(moved, 0)).isEqualTo(running("n0", 7));
+    assertThat(locate(moved, 1)).isEqualTo(running("akka://new", 9));
     assertThat(moved.procs()).extracting(ProcInfo::pid).startsWith(1L, 200L, 1L);
   }
 
@@ -86,11 +68,9 @@ class RankLocationsTest {
     world.apply(joined(0, 9, "akka://new"));
     RankLocations replaced = new RankLocations(world.state());
 
-    assertThat(lost.group("a", IntStream.of(0)).byRoute())
-        .containsOnlyKeys(new Route.Back(Events.KILLED.loss(TRAIN.proc(0))));
+    assertThat(locate(lost, 0)).isEqualTo(new Location.Gone(Events.KILLED.loss(TRAIN.proc(0))));
     assertThat(lost.procs().get(0).health()).isEqualTo(Events.KILLED);
-    assertThat(replaced.group("a", IntStream.of(0)).byRoute())
-        .containsOnlyKeys(new Route.ToNode("akka://new"));
+    assertThat(locate(replaced, 0)).isEqualTo(running("akka://new", 9));
   }
 
   @Test
@@ -139,9 +119,9 @@ class RankLocationsTest {
 
     world.apply(Events.stopped());
 
-    assertThat(new RankLocations(world.state()).group("a", IntStream.of(0)).byRoute())
-        .containsOnlyKeys(
-            new Route.Back(
+    assertThat(locate(new RankLocations(world.state()), 0))
+        .isEqualTo(
+            new Location.Gone(
                 new FailureCause.ProcLost(TRAIN.proc(0), "is gone: its world was stopped")));
   }
 
@@ -162,8 +142,15 @@ class RankLocationsTest {
   void aProcThatMayRejoinKeepsItsRoute() {
     WorldScript world = new WorldScript(Events.world(new ProcHealth.ConnectionFailure("late")));
 
-    assertThat(new RankLocations(world.state()).group("a", IntStream.of(0)).byRoute())
-        .containsOnlyKeys(new Route.ToNode("n"));
+    assertThat(locate(new RankLocations(world.state()), 0)).isInstanceOf(Location.Running.class);
+  }
+
+  private static Location locate(RankLocations locations, int rank) {
+    return locations.locate(TRAIN.proc(rank).actor("a", 0));
+  }
+
+  private static Location running(String node, long incarnation) {
+    return new Location.Running(node, incarnation, true, Restart.NEVER);
   }
 
   private static WorldEvent.ProcJoined joined(int rank, long incarnation, String node) {

@@ -204,8 +204,8 @@ class MeshSupervisionTest {
   }
 
   @Test
-  @DisplayName("SA-14: a loss to silence does not use up the restart limit of a member")
-  void aLossToSilenceDoesNotCount() {
+  @DisplayName("SA-14: the loss of its proc does not use up the restart limit of a member")
+  void aLostProcDoesNotCount() {
     MeshSupervision mesh = mesh(FailurePolicy.REPLACE_RANK);
     ProcHealth silent = new ProcHealth.Expired(Optional.of("h"), true);
     long incarnation = 1;
@@ -218,7 +218,7 @@ class MeshSupervisionTest {
 
     changed(mesh, List.of(lost(0, KILLED)));
 
-    assertThat(mesh.afterFailures()).isEqualTo(Next.STOP_REST);
+    assertThat(mesh.afterFailures()).isEqualTo(Next.CONTINUE);
   }
 
   @ParameterizedTest
@@ -226,13 +226,12 @@ class MeshSupervisionTest {
   @DisplayName("AM-7: only the failures within the window count toward the restart limit")
   void oldFailuresDoNotCount(Duration window, Duration between, Next next) {
     MeshSupervision mesh = mesh(FailurePolicy.REPLACE_RANK, new Restarts(1, window));
-    changed(mesh, List.of(lost(0, KILLED)));
-    changed(mesh, List.of(Events.joined(0, 2)));
+    changed(mesh, List.of(Events.failed(Events.failure(0, "a", "boom", 11))));
     mesh.takeDue();
-    mesh.restarted(new MeshMember(rank(0).actor("a", 0), at(10), 2));
+    mesh.restarted(new MeshMember(rank(0).actor("a", 0), at(12), 1));
 
     nowNanos += between.toNanos();
-    changed(mesh, List.of(lost(0, KILLED)));
+    changed(mesh, List.of(Events.failed(Events.failure(0, "a", "boom", 13))));
 
     assertThat(mesh.afterFailures()).isEqualTo(next);
   }

@@ -42,7 +42,7 @@ class ReplacedMembersTest {
     start.complete(member(1, 5));
 
     MemberReplacement reported = mesh.replaced.receiveMessage();
-    assertThat(reported).hasToString("train[1].a[0] was restarted (1): failed: boom");
+    assertThat(reported).hasToString("train[1].a[0] was restarted: failed: boom");
     assertThat(reported.rank()).isEqualTo(1);
     mesh.settle(supervisor, 0);
     assertThat(mesh.failure).isNotDone();
@@ -63,7 +63,7 @@ class ReplacedMembersTest {
     mesh.lose(2);
     mesh.place(2, 3);
     mesh.expectStart(2).complete(member(2, 3));
-    assertThat(mesh.replaced.receiveMessage().restarts()).isEqualTo(2);
+    assertThat(mesh.replaced.receiveMessage().restarts()).isZero();
   }
 
   @Test
@@ -93,7 +93,7 @@ class ReplacedMembersTest {
     start.complete(member(0, 12));
     mesh.replaced.receiveMessage();
     mesh.expectStart(0).complete(member(0, 20));
-    assertThat(mesh.replaced.receiveMessage().restarts()).isEqualTo(3);
+    assertThat(mesh.replaced.receiveMessage().restarts()).isEqualTo(2);
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.rankmesh.MemberReplacement;
 import io.rankmesh.MeshFailure;
 import io.rankmesh.Ownership;
 import io.rankmesh.Restarts;
+import io.rankmesh.StopReport;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.client.Events;
 import io.rankmesh.internal.client.ScriptedControlPlane;
@@ -50,8 +51,8 @@ public final class SupervisedMesh {
 
   private final class Calls implements MemberCalls {
     @Override
-    public Consumer<Duration> keepalive() {
-      return keepalives.ref()::tell;
+    public void keepAlive(Duration timeout) {
+      keepalives.ref().tell(timeout);
     }
 
     @Override
@@ -65,6 +66,12 @@ public final class SupervisedMesh {
     public CompletableFuture<?> stop() {
       stops.ref().tell("stop");
       return stopped;
+    }
+
+    @Override
+    public CompletableFuture<StopReport> stopGracefully(Consumer<CompletableFuture<?>> onStop) {
+      onStop.accept(stop());
+      return new CompletableFuture<>();
     }
   }
 
@@ -97,7 +104,7 @@ public final class SupervisedMesh {
             RETRY,
             watch,
             new Calls()),
-        Runnable::run,
+        () -> Runnable::run,
         failure,
         new CompletableFuture<>());
   }

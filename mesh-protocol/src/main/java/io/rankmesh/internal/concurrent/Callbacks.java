@@ -10,12 +10,11 @@ public final class Callbacks {
           "mesh-callback", Math.min(16, Runtime.getRuntime().availableProcessors() + 1));
 
   /**
-   * The result of {@link #forCaller}, which each method of the API returns as it is. A stage that
-   * is derived from it does not have this type, because another thread may complete that stage.
+   * A future that one of the {@link #threads} completes. Each method of the API returns one. A
+   * stage that is derived from it does not have this type, because another thread may complete that
+   * stage.
    */
-  public static class CallerFuture<T> extends CompletableFuture<T> {
-    protected CallerFuture() {}
-  }
+  public static class CallerFuture<T> extends CompletableFuture<T> {}
 
   private Callbacks() {}
 

@@ -124,12 +124,12 @@ final class AllowedTypes {
    * Akka's Jackson serializers would initialize the object before they refuse it.
    */
   void checkForeign(Payload payload) {
-    if (registry.find(payload.serializerId()).filter(AllowedTypes::isAkkasJackson).isPresent()) {
-      int version = payload.manifest().lastIndexOf('#');
-      String name = version < 0 ? payload.manifest() : payload.manifest().substring(0, version);
-      if (name.endsWith("$") && serializer(load(name)).isEmpty()) {
-        throw refusal(load(name));
-      }
+    int version = payload.manifest().lastIndexOf('#');
+    String name = version < 0 ? payload.manifest() : payload.manifest().substring(0, version);
+    if (name.endsWith("$")
+        && registry.find(payload.serializerId()).filter(AllowedTypes::isAkkasJackson).isPresent()
+        && serializer(load(name)).isEmpty()) {
+      throw refusal(load(name));
     }
   }
 

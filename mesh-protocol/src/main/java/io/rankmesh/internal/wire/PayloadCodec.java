@@ -13,6 +13,8 @@ import io.rankmesh.protocol.routing.Payload;
 import java.io.IOException;
 import java.lang.invoke.MethodType;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
@@ -25,6 +27,7 @@ import java.util.stream.Collectors;
  */
 public final class PayloadCodec {
   private final MeshSerializer mesh;
+  private final Set<Class<?>> decoded = ConcurrentHashMap.newKeySet();
 
   public PayloadCodec(ActorSystem<?> system) {
     this.mesh = MeshSerializer.of(system);
@@ -109,7 +112,13 @@ public final class PayloadCodec {
               + ", got "
               + (value == null ? "nothing" : "a " + value.getClass().getTypeName()));
     }
+    decoded.add(value.getClass());
     return (T) value;
+  }
+
+  /** Returns whether this codec has deserialized a value of this class. */
+  public boolean hasDecoded(Class<?> type) {
+    return decoded.contains(type);
   }
 
   private Object read(Payload payload, boolean isShared) throws IOException {

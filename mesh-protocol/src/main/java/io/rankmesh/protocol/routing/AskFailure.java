@@ -16,6 +16,10 @@ import java.util.Optional;
  */
 public record AskFailure(int rank, FailureCause cause, boolean isReturned)
     implements ProtocolMessage {
+  /** The cause for an actor that has terminated without a failure of its own. */
+  public static final FailureCause.ActorTerminated STOPPED =
+      new FailureCause.ActorTerminated("has terminated");
+
   /** Maximum length of an error text. Longer exception messages are truncated. */
   private static final int LONGEST_ERROR = 1000;
 
@@ -48,8 +52,20 @@ public record AskFailure(int rank, FailureCause cause, boolean isReturned)
     return new AskFailure(rank, why, true);
   }
 
+  /** Returns whether the cause may be only a symptom of the loss of the receiver's proc. */
+  public boolean mayHideLoss() {
+    return cause.equals(STOPPED)
+        || cause instanceof FailureCause.NoSuchName
+        || cause instanceof FailureCause.StaleIncarnation
+        || cause instanceof FailureCause.NodeRemoved
+        || cause instanceof FailureCause.NodeUnreachable
+        || cause instanceof FailureCause.TimedOut
+        || cause instanceof FailureCause.Unknown;
+  }
+
   /** Returns the description of the failure, which follows the receiver's name in an error. */
   public String message() {
-    return (isReturned ? "the request could not be delivered: " : "") + cause;
+    boolean isSelfEvident = cause instanceof FailureCause.ActorTerminated;
+    return (isReturned && !isSelfEvident ? "the request could not be delivered: " : "") + cause;
   }
 }

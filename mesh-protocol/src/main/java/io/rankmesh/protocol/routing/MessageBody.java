@@ -43,6 +43,11 @@ public final class MessageBody {
     return Optional.ofNullable(payload);
   }
 
+  /** Returns the number of serialized bytes. */
+  public long size() {
+    return payload == null ? 0 : payload.size();
+  }
+
   /**
    * Returns the message, or a copy if it was serialized.
    *

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -335,7 +336,7 @@ final class Lanes {
   }
 
   private static <T> Optional<T> unlessEqual(T value, @Nullable T last) {
-    return value.equals(last) ? Optional.empty() : Optional.of(value);
+    return Objects.equals(value, last) ? Optional.empty() : Optional.of(value);
   }
 
   private static int nameBytes(Target target) {

@@ -11,7 +11,6 @@ import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.ProcId;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +63,7 @@ public final class Outgoing {
 
     private Content(MessageBody body) {
       this.payload = body.payload().orElse(null);
-      this.size = payload == null ? 0 : payload.size();
+      this.size = body.size();
     }
   }
 
@@ -79,33 +78,31 @@ public final class Outgoing {
     this.content = content;
   }
 
-  /**
-   * Returns the same message for another receiver.
-   *
-   * @param body has the same payload
-   */
-  public Outgoing copyFor(Target other, MessageBody body) {
+  /** Returns the same message for another receiver. */
+  public Outgoing copyFor(Target other) {
     MessageEnvelope copy =
-        new MessageEnvelope(envelope.sender(), other.port(), body, envelope.headers());
+        new MessageEnvelope(envelope.sender(), other.port(), envelope.body(), envelope.headers());
     return new Outgoing(copy, other, listener, content);
   }
 
   /**
    * Returns a copy for one attempt to deliver this message. The copy has an outcome of its own, and
    * takes no further {@link SendMemory}.
-   *
-   * @param other a body that replaces that of this message
    */
-  public Outgoing attempt(long incarnation, Optional<MessageBody> other, Listener outcome) {
-    Outgoing copy =
-        other
-            .map(
-                body ->
-                    new MessageEnvelope(envelope.sender(), target.port(), body, envelope.headers()))
-            .map(replaced -> new Outgoing(replaced, target, outcome))
-            .orElseGet(() -> new Outgoing(envelope, target, outcome, content));
-    copy.bind(incarnation);
+  public Outgoing attempt(Listener outcome) {
+    Outgoing copy = new Outgoing(envelope, target, outcome, content);
     copy.isAttempt = true;
+    return copy;
+  }
+
+  /** Returns a replacement with another body. Call it before the message is posted. */
+  @SuppressWarnings("ReferenceEquality") // asks whether the bodies share their memory
+  public Outgoing withBody(MessageBody body) {
+    MessageEnvelope other =
+        new MessageEnvelope(envelope.sender(), target.port(), body, envelope.headers());
+    boolean isShared = body.payload().orElse(null) == content.payload;
+    Outgoing copy = new Outgoing(other, target, listener, isShared ? content : new Content(body));
+    copy.isAttempt = isAttempt;
     return copy;
   }
 
@@ -226,7 +223,7 @@ public final class Outgoing {
   }
 
   /** Returns the size of the payload. */
-  long size() {
+  public long size() {
     return content.size;
   }
 

@@ -14,7 +14,6 @@ import io.rankmesh.internal.link.NodeLost;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.messaging.MailboxPort;
-import io.rankmesh.internal.messaging.Port;
 import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.ProcAgentCommand;
@@ -184,7 +183,7 @@ public final class AddressBook {
   }
 
   private Located toControlPlane() {
-    Port port =
+    MailboxPort port =
         new MailboxPort(
             router, self, CONTROL_PLANE, SystemMessage.class, controlPlane, MailboxPort.Kind.PLAIN);
     return new Located(new Route.ToPort(port), Target.ANY_INCARNATION);

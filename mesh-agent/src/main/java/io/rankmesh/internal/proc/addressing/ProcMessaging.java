@@ -42,6 +42,7 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -64,6 +65,8 @@ public final class ProcMessaging implements LinkedProc {
    */
   private static final int MAX_EVENTS = 1000;
 
+  private static final int MAX_TERMINATED = 100;
+
   private final ActorSystem<?> system;
   private final ProcSetup setup;
   private final Links links;
@@ -76,14 +79,17 @@ public final class ProcMessaging implements LinkedProc {
   /** The actors and clients that may open ports. */
   private final Set<ActorId> owners = ConcurrentHashMap.newKeySet();
 
-  /** The actors that have terminated while {@code awaitsSpawns} was set. */
-  private final Set<ActorId> terminated = ConcurrentHashMap.newKeySet();
+  /**
+   * Why the actors that have terminated most recently refuse messages, oldest first. Its own lock.
+   */
+  private final Map<ActorId, FailureCause> terminated = new LinkedHashMap<>();
 
   private final AtomicInteger events = new AtomicInteger();
   private final Router router;
   private final AddressBook addresses;
   private volatile Optional<ProcLost> plannedStop = Optional.empty();
   private volatile boolean awaitsSpawns;
+  private volatile boolean isStopping;
   private @Nullable Target lastTarget; // written by any thread
 
   public ProcMessaging(
@@ -194,7 +200,6 @@ public final class ProcMessaging implements LinkedProc {
    */
   public void stopAwaitingSpawns() {
     awaitsSpawns = false;
-    terminated.clear();
   }
 
   /** Returns whether a running actor has answered any ask. */
@@ -263,8 +268,16 @@ public final class ProcMessaging implements LinkedProc {
   }
 
   private void forget(ActorId owner, Optional<String> failure) {
-    if (awaitsSpawns) {
-      terminated.add(owner);
+    synchronized (terminated) {
+      terminated.remove(owner);
+      terminated.put(
+          owner,
+          failure.isPresent()
+              ? new FailureCause.ActorTerminated(failure.get())
+              : new NoSuchName(owner));
+      if (terminated.size() > MAX_TERMINATED) {
+        terminated.remove(terminated.keySet().iterator().next());
+      }
     }
     owners.remove(owner);
     Optional.ofNullable(members.remove(owner)).ifPresent(Rendezvous::end);
@@ -272,6 +285,14 @@ public final class ProcMessaging implements LinkedProc {
     ports.keySet().stream()
         .filter(port -> port.owner().equals(owner) && port.index() != PortId.INBOX)
         .forEach(port -> close(port, failure));
+  }
+
+  /**
+   * Lets refusals name the proc as missing, so that no sender takes the end of its actors for a
+   * normal stop.
+   */
+  public void markStopping() {
+    isStopping = true;
   }
 
   /** Refuses all further messages to the inboxes of actors. The agent and other ports stay open. */
@@ -294,6 +315,7 @@ public final class ProcMessaging implements LinkedProc {
 
   /** Closes all ports when the proc terminates, and returns buffered messages to their senders. */
   public void close() {
+    markStopping();
     addresses.close();
     members.values().forEach(Rendezvous::end);
     owners.clear();
@@ -323,14 +345,26 @@ public final class ProcMessaging implements LinkedProc {
 
   private FailureCause whyMissing(PortId port) {
     ActorId actor = port.owner();
-    if (awaitsSpawns && port.index() == PortId.INBOX && !terminated.contains(actor)) {
-      return new ProcLost(
-          id(), "was restarted on request, and has not spawned " + actor.name() + " yet", true);
+    Optional<OwnerTimedOut> expired = keepalives.expiry(actor);
+    if (expired.isPresent()) {
+      return expired.get();
     }
-    Optional<OwnerTimedOut> expired = keepalives.expiry(port.owner());
-    return expired.isPresent()
-        ? expired.get()
-        : new NoSuchName(owners.contains(actor) ? port : actor);
+    if (isStopping) {
+      return new NoSuchName(id());
+    }
+    if (port.index() != PortId.INBOX) {
+      return new NoSuchName(owners.contains(actor) ? port : actor);
+    }
+    FailureCause neverSpawned =
+        awaitsSpawns
+            ? new ProcLost(
+                id(),
+                "was restarted on request, and has not spawned " + actor.name() + " yet",
+                true)
+            : new NoSuchName(actor);
+    synchronized (terminated) {
+      return terminated.getOrDefault(actor, neverSpawned);
+    }
   }
 
   private void returned(ReturnedMessage message) {

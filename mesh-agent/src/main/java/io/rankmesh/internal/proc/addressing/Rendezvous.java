@@ -5,6 +5,7 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.messaging.ReplyRefs;
+import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.proc.ProcMessage;
@@ -106,7 +107,7 @@ public final class Rendezvous {
    */
   public CompletableFuture<MemberState> find(int rank, String endpoint) {
     CompletableFuture<MemberState> state = new CompletableFuture<>();
-    ReplyRefs refs = ReplyRefs.get(system);
+    ReplyRefs refs = Router.get(system).replies();
     String replyTo = refs.newName();
     Consumer<Object> handler =
         reply -> state.completeAsync(() -> (MemberState) reply, MeshProps.executor(system));

@@ -451,6 +451,9 @@ public final class ActorLifecycle {
     boolean wasInterrupted = ledger.isInterrupted(actor);
     Cause cause = ledger.terminationCause(actor, failure(signal));
     Optional<String> unexpected = unexpected(actor, cause);
+    if (ledger.isStopping()) {
+      messaging.markStopping();
+    }
     if (keepsInbox) {
       messaging.closeAllButInbox(actor, unexpected);
     } else {

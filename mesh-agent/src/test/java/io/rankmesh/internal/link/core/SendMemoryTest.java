@@ -57,7 +57,7 @@ class SendMemoryTest {
     admits("busy", 2000);
     admits("first", cast);
 
-    assertThat(admits("busy", cast.copyFor(TestLink.target(2), cast.envelope().body()))).isTrue();
+    assertThat(admits("busy", cast.copyFor(TestLink.target(2)))).isTrue();
   }
 
   @Test
@@ -82,7 +82,7 @@ class SendMemoryTest {
     fill();
     Outgoing message = TestLink.outgoing(TestLink.payload(1, 1));
     for (int receiver = 0; receiver < 5000; receiver++) {
-      Outgoing copy = message.copyFor(message.target(), message.envelope().body());
+      Outgoing copy = message.copyFor(message.target());
       admits(receiver, copy);
       copy.begun();
     }

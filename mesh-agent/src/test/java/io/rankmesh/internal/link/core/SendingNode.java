@@ -82,7 +82,7 @@ final class SendingNode {
     Outgoing first = new Outgoing(envelope, targets.get(0), new Outcome(entries));
     for (Ledger.Entry entry : entries) {
       ledger.step(() -> uid + " posts " + entry.id + " to " + entry.target.port());
-      Outgoing message = first.copyFor(entry.target, envelope.body());
+      Outgoing message = first.copyFor(entry.target);
       entry.envelope = message.envelope();
       posted++;
       memory

@@ -204,7 +204,7 @@ final class TestLink implements Directory {
             targets.get(0),
             back -> returned.add(new Returned(numberOf(back.envelope()), back.cause())));
     for (Target target : targets) {
-      Outgoing message = first.copyFor(target, envelope.body());
+      Outgoing message = first.copyFor(target);
       sendMemory
           .admit(message, target)
           .ifPresentOrElse(message::returned, () -> sender.post(message, now));

@@ -11,6 +11,7 @@ import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.messaging.ReplyRefs;
+import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.settings.MeshProps;
 import java.time.Duration;
 import java.util.List;
@@ -161,7 +162,7 @@ final class DriverClassLoader extends ClassLoader {
 
   private CompletableFuture<byte[]> fetch(Fetch.Kind kind, String name) {
     CompletableFuture<byte[]> result = new CompletableFuture<>();
-    ReplyRefs refs = ReplyRefs.get(system);
+    ReplyRefs refs = Router.get(system).replies();
     String replyTo = refs.newName();
     Consumer<Object> handler =
         reply -> {

@@ -153,7 +153,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
 
     private CompletableFuture<?> stopAtExit() {
       onStage.invoke(() -> abort("the ActorSystem of its caller was terminated"));
-      return ended.thenCompose(done -> workers.stop());
+      return ended.thenCompose(done -> ranks.stopActors(name));
     }
 
     /**
@@ -411,7 +411,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
       CachedWorld copy = world.state();
       for (int worker : outages.takeDue(copy)) {
         awaitSpawn(
-            workers.at(worker).stop().thenCompose(stopped -> spawn(ranks.at(worker))),
+            ranks.at(worker).stopActors(name).thenCompose(stopped -> spawn(ranks.at(worker))),
             List.of(worker));
       }
       outages.deadEnd(copy).ifPresent(this::abort);

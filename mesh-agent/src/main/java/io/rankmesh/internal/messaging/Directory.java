@@ -1,0 +1,56 @@
+package io.rankmesh.internal.messaging;
+
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.topology.ActorId;
+
+/** What a sender knows of the actors of one world. Its methods are thread-safe, and never block. */
+public interface Directory {
+  Location locate(ActorId member);
+
+  /** Describes what a member is doing, for a message that has waited for it in vain. */
+  default String whyUnavailable(ActorId member) {
+    return "its member is not running";
+  }
+
+  /** Asks the control plane for news, because messages are waiting. */
+  default void refresh() {}
+
+  /**
+   * Where a member is, as far as its sender knows. This decides what happens to a message for it.
+   */
+  sealed interface Location {
+    /**
+     * The member's proc runs, so the message is sent.
+     *
+     * @param node {@code akka://mesh@host:port}
+     */
+    record Running(String node, long incarnation, boolean isReachable, Restart restart)
+        implements Location {}
+
+    /**
+     * The member is starting, moving or restarting, so the message waits.
+     *
+     * @param hasHost false if no node is left that could start it
+     */
+    record ComingBack(boolean hasHost) implements Location {}
+
+    /** The member will not come back, so the message is returned. */
+    record Gone(FailureCause why) implements Location {}
+
+    /** Who starts a member again after it has ended. */
+    enum Restart {
+      NEVER,
+      /** The sender's own node does, unless the member has stopped normally. */
+      BY_OWNER,
+      /** Its proc does, after any end, and without telling the sender. */
+      BY_PROC
+    }
+
+    /** Returns whether a message may have to wait for the member, now or after a refusal. */
+    default boolean mayComeBack() {
+      return this instanceof Running proc
+          ? proc.restart() != Restart.NEVER
+          : this instanceof ComingBack;
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package io.rankmesh.internal.client;
+
+import io.rankmesh.actor.FailureCause.MemberUnavailable;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.cache.CachedRank;
+import io.rankmesh.internal.cache.CachedWorld;
+import io.rankmesh.internal.messaging.Directory;
+import io.rankmesh.internal.messaging.Directory.Location;
+import io.rankmesh.internal.messaging.Directory.Location.Restart;
+import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.topology.ActorId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Where the actors of a world are now. Those come back that an owner on this node restarts, as long
+ * as their ranks do. Thread-safe.
+ */
+public final class WorldDirectory implements Directory {
+  private final WorldWatch watch;
+  private final Map<ActorId, Owner> owners = new ConcurrentHashMap<>();
+
+  /** The owner of an actor mesh that restarts its members. */
+  public interface Owner {
+    /**
+     * Returns whether it has started its member on this proc, and knows of no failure since.
+     * Thread-safe.
+     */
+    boolean hasMemberOn(ProcInfo proc);
+  }
+
+  WorldDirectory(WorldWatch watch) {
+    this.watch = watch;
+  }
+
+  /** Lets the messages to a member wait while its owner restarts it. */
+  public void register(ActorId member, Owner owner) {
+    owners.put(member, owner);
+  }
+
+  /** Returns the messages that wait for a member, because its owner no longer restarts it. */
+  public void unregister(ActorId member, Owner owner, String why) {
+    if (owners.remove(member, owner)) {
+      Router.get(watch.client().system())
+          .outbox()
+          .abandon(this, member, new MemberUnavailable(why));
+    }
+  }
+
+  @Override
+  public Location locate(ActorId member) {
+    CachedWorld world = watch.state();
+    Owner owner = owners.get(member);
+    if (owner == null || world.end().isPresent()) {
+      return new RankLocations(world).locate(member);
+    }
+    CachedRank rank = world.rank(member.owner().rank().value());
+    return rank.live()
+        .filter(owner::hasMemberOn)
+        .map(proc -> RankLocations.running(proc, Restart.BY_OWNER))
+        .or(() -> finalLoss(world, rank).map(end -> new Location.Gone(end.loss(rank.id()))))
+        .orElseGet(() -> new Location.ComingBack(true));
+  }
+
+  private static Optional<ProcHealth> finalLoss(CachedWorld world, CachedRank rank) {
+    Ranks ranks = new Ranks(List.of(rank.id().rank().value()));
+    return rank.loss()
+        .filter(end -> RunningRanks.obstacle(world.summary(), ranks, Stream.of(end)).isPresent());
+  }
+
+  @Override
+  public String whyUnavailable(ActorId member) {
+    return new RankLocations(watch.state()).whyUnavailable(member);
+  }
+}
