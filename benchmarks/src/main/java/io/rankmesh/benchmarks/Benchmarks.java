@@ -14,6 +14,7 @@ public final class Benchmarks implements Callable<Integer> {
     STARTUP,
     RECOVERY,
     PEERS,
+    REQUESTS,
     CASTS,
     GROWTH,
     SCALE,
@@ -22,7 +23,7 @@ public final class Benchmarks implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "NAME",
-      description = "startup, recovery, peers, casts, growth, scale or members.")
+      description = "startup, recovery, peers, requests, casts, growth, scale or members.")
   private Name name;
 
   @Option(
@@ -62,6 +63,10 @@ public final class Benchmarks implements Callable<Integer> {
       Comparison.run(System.out);
       return 0;
     }
+    if (name == Name.REQUESTS) {
+      RequestsBenchmark.run(maxRuns.orElse(Integer.MAX_VALUE));
+      return 0;
+    }
     Results results = new Results(System.out, maxRuns.orElse(Integer.MAX_VALUE));
     switch (name) {
       case STARTUP -> LifecycleBenchmarks.startup(results, jvms, procs);
@@ -71,7 +76,7 @@ public final class Benchmarks implements Callable<Integer> {
       case GROWTH -> MessagingBenchmarks.growth(results);
       case SCALE -> ScaleBenchmark.run(results, procs);
       case MEMBERS -> MembersBenchmark.run(results);
-      case PEERS -> throw new AssertionError(name);
+      case PEERS, REQUESTS -> throw new AssertionError(name);
     }
     return 0;
   }

@@ -41,7 +41,7 @@ final class MeshJvms implements AutoCloseable {
   /** The log of all nodes. It is kept until the next run, so that a failure can be examined. */
   private static final Path LOG = Path.of("benchmarks", "target", "nodes.log");
 
-  private static final String CLASSES = "benchmarks/target/classes";
+  static final String CLASSES = "benchmarks/target/classes";
 
   /** The stores of the control plane nodes. */
   private final Path state = Files.createTempDirectory("mesh-benchmark");
@@ -179,7 +179,7 @@ final class MeshJvms implements AutoCloseable {
     }
   }
 
-  private static int freePort() throws IOException {
+  static int freePort() throws IOException {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();
     }

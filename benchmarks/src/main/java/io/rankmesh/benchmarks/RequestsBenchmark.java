@@ -1,0 +1,53 @@
+package io.rankmesh.benchmarks;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ForkJoinPool;
+import java.util.stream.IntStream;
+
+/**
+ * Compares a service with Cluster Sharding, in clusters of one and of three {@link RequestsNode}s.
+ */
+final class RequestsBenchmark {
+  private RequestsBenchmark() {}
+
+  static void run(int maxRounds) throws Exception {
+    System.out.println(
+        "| nodes | request | asks/s | Sharding | ratio | fixed rate | p99, ms | Sharding |");
+    System.out.println("|---:|---|---:|---:|---:|---:|---:|---:|");
+    for (int size : new int[] {1, 3}) {
+      int seedPort = MeshJvms.freePort();
+      List<Process> nodes = new ArrayList<>();
+      try {
+        while (nodes.size() < size) {
+          nodes.add(start(nodes.isEmpty() ? seedPort : 0, seedPort, size, maxRounds));
+        }
+        Results.require(nodes.get(0).waitFor() == 0, "the measuring node has failed");
+      } finally {
+        nodes.forEach(node -> node.destroyForcibly().onExit().join());
+      }
+    }
+  }
+
+  private static Process start(int... arguments) throws IOException {
+    String libraries = Files.readString(Path.of("benchmarks", "target", "classpath"));
+    // With less, the JDK would start a thread for each continuation of an ask to Sharding.
+    int commonPool = Math.max(2, ForkJoinPool.getCommonPoolParallelism());
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Djava.util.concurrent.ForkJoinPool.common.parallelism=" + commonPool,
+                "-Xms512m",
+                "-Xmx512m",
+                "-cp",
+                MeshJvms.CLASSES + File.pathSeparator + libraries,
+                "io.rankmesh.benchmarks.RequestsNode"));
+    IntStream.of(arguments).mapToObj(String::valueOf).forEach(command::add);
+    return new ProcessBuilder(command).inheritIO().start();
+  }
+}
