@@ -180,7 +180,7 @@ public sealed class WorldSlice permits World {
       Optional<IntFunction<?>> paramsOnRestart) {
     Payload payload;
     try {
-      payload = client.controlPlaneClient().codec().encode(params);
+      payload = client.router().codec().encode(params);
     } catch (IllegalArgumentException e) {
       return CompletableFuture.failedFuture(e);
     }

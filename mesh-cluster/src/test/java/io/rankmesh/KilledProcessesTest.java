@@ -89,6 +89,7 @@ class KilledProcessesTest {
     assertThat(heard(mesh)).containsExactly(List.of("1"), List.of("1"));
     long pid = world.procs().get(1).pid();
     var open = mesh.at(1).ask(Heard.class, Echo.StaySilent::new).gather();
+    get(mesh.at(1).deliver(new Echo.Remember("begun"))); // or the successor could get the ask
 
     kill(world, 1);
 

@@ -162,7 +162,7 @@ class OwnedMeshTest {
                 world.client().agents(IntStream.range(0, world.shape().size())),
                 world.slice(),
                 Echo.TYPE.name(),
-                world.client().controlPlaneClient().codec().encode(new Echo.Params(-1)),
+                world.client().router().codec().encode(new Echo.Params(-1)),
                 Optional.of(ownerTimeout)));
   }
 }

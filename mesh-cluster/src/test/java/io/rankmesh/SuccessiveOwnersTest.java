@@ -111,6 +111,6 @@ class SuccessiveOwnersTest {
   }
 
   private Payload encodedParams() {
-    return world.client().controlPlaneClient().codec().encode(PARAMS);
+    return world.client().router().codec().encode(PARAMS);
   }
 }

@@ -35,7 +35,7 @@ final class RequestsBenchmark {
 
   private static Process start(int... arguments) throws IOException {
     String libraries = Files.readString(Path.of("benchmarks", "target", "classpath"));
-    // With less, the JDK would start a thread for each continuation of an ask to Sharding.
+    // With a common pool of one thread, the JDK starts a new thread for each of Sharding's replies.
     int commonPool = Math.max(2, ForkJoinPool.getCommonPoolParallelism());
     List<String> command =
         new ArrayList<>(

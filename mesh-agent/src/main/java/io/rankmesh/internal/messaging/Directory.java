@@ -12,12 +12,10 @@ public interface Directory {
     return "its member is not running";
   }
 
-  /** Asks the control plane for news, because messages are waiting. */
+  /** Requests the current locations from the control plane. Called while messages wait. */
   default void refresh() {}
 
-  /**
-   * Where a member is, as far as its sender knows. This decides what happens to a message for it.
-   */
+  /** The sender's view of a member, which decides what happens to a message for it. */
   sealed interface Location {
     /**
      * The member's proc runs, so the message is sent.

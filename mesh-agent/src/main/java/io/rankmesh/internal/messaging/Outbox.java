@@ -58,7 +58,7 @@ public final class Outbox {
   /** The members that the next tick visits. */
   private final Set<Member> busy = ConcurrentHashMap.newKeySet();
 
-  /** Returns the messages of the queues, in order and outside their locks. */
+  /** Hands undeliverable messages back to their senders, in order and without holding a lock. */
   private final Executor returns = new SerialExecutor(Background.EXECUTOR);
 
   private final AtomicBoolean isTickScheduled = new AtomicBoolean();
@@ -93,7 +93,7 @@ public final class Outbox {
       Outgoing message = messages.get(position);
       Key key = new Key(receivers.directory(), receivers.member(position));
       Location location = locate(key);
-      // A message that is never sent again needs no queue, unless earlier ones are still in it.
+      // Only a restartable member gets a queue. One that is left over is used, to keep the order.
       Member member =
           location.mayComeBack() ? members.computeIfAbsent(key, Member::new) : members.get(key);
       Receipt receipt = RETURNED;
@@ -139,9 +139,7 @@ public final class Outbox {
     return flush(busy.stream(), timeout);
   }
 
-  /**
-   * Like {@link #flush(Duration)}, for those of these receivers that are missing or catching up.
-   */
+  /** Like {@link #flush(Duration)}, but only for the receivers that have unsent messages. */
   public CompletableFuture<Done> flush(Receivers receivers, Duration timeout) {
     return flush(
         receivers.inboxes().stream()

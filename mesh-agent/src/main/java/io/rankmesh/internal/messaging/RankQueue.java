@@ -65,7 +65,7 @@ final class RankQueue<E extends RankQueue.Entry> {
 
   /** A message and the state of its latest attempt. */
   static class Entry {
-    /** Completes when the message can reach no other proc than this one. */
+    /** Completes with the last proc that the message is sent to, once no retry can follow. */
     final CompletableFuture<Running> bound = new CompletableFuture<>();
 
     final long postedAt;
@@ -75,7 +75,7 @@ final class RankQueue<E extends RankQueue.Entry> {
     long number;
     boolean isLastAttempt;
 
-    /** The number of the first message that was posted after this one, and not at the same time. */
+    /** Messages from this number on were posted later, and must not overtake this one. */
     volatile long firstSuccessor = Long.MAX_VALUE;
 
     Entry(Outgoing message, long now) {
@@ -128,8 +128,8 @@ final class RankQueue<E extends RankQueue.Entry> {
   }
 
   /**
-   * Records that the call which has added a message is over. Until then, another thread's message
-   * may pass it without breaking any order. This method alone is thread-safe.
+   * Marks the end of the sender's call. Messages that other threads have posted during that call
+   * may overtake this one. This method alone is thread-safe.
    */
   void onPosted(E entry) {
     entry.firstSuccessor = added.get();
@@ -312,7 +312,7 @@ final class RankQueue<E extends RankQueue.Entry> {
         && !isAt(location, inFlight.element().to())) {
       List.copyOf(inFlight).forEach(old -> onReturned(old, new FailureCause.Unknown(), now));
     }
-    // A request waits until its ask withdraws it.
+    // Only casts expire here. An ask has a timeout of its own.
     long stalled = now - stalledSince.orElse(now);
     waiting.stream()
         .takeWhile(entry -> Math.min(stalled, now - entry.postedAt) >= timeout)
@@ -321,10 +321,7 @@ final class RankQueue<E extends RankQueue.Entry> {
         .forEach(entry -> giveBack(entry, why.get()));
   }
 
-  /**
-   * Returns a message to its sender, or false if it may have arrived. It is not sent again in any
-   * case.
-   */
+  /** Cancels all further attempts. Returns true if the message is certainly undelivered. */
   boolean withdraw(E entry, FailureCause why) {
     entry.isLastAttempt = true;
     if (entry.state == State.WAITING || entry.state == State.REFUSED) {
@@ -338,10 +335,7 @@ final class RankQueue<E extends RankQueue.Entry> {
     return !waiting.isEmpty() || (isStalled() && !isEmpty());
   }
 
-  /**
-   * Returns whether a message that was posted up to this time lacks its outcome, and has a host to
-   * go to.
-   */
+  /** Returns whether a message from before this time is still open, and its rank has a host. */
   boolean expectsOutcomeFrom(long time) {
     return !location.equals(new Location.ComingBack(false))
         && Stream.concat(inFlight.stream().limit(1), waiting.stream().limit(1))

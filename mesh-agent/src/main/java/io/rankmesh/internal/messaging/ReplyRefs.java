@@ -47,7 +47,7 @@ public final class ReplyRefs {
     this.namePrefix = Long.toHexString(system.uid()) + "-";
     // Outside /temp, because Akka does not cache the references that it resolves there.
     this.placeholder = functionRef(provider.rootPath().child("system").child(NAME));
-    provider.registerTempActor(new Directory(), directory);
+    provider.registerTempActor(new Parent(), directory);
   }
 
   /** Returns a name that is unique in the whole mesh. */
@@ -60,7 +60,7 @@ public final class ReplyRefs {
     return ask + "-" + rank;
   }
 
-  /** Returns the reference that a {@link Template} holds until each receiver gets its own. */
+  /** Returns the stand-in for {@code replyTo} in a request that several receivers share. */
   public <T> ActorRef<T> placeholder() {
     return Adapter.toTyped(placeholder);
   }
@@ -118,10 +118,10 @@ public final class ReplyRefs {
   }
 
   /** The parent of all reply references. It resolves any child name, even one without a handler. */
-  private final class Directory extends VirtualPathContainer {
+  private final class Parent extends VirtualPathContainer {
     private static final long serialVersionUID = 1L;
 
-    Directory() {
+    Parent() {
       super(
           provider,
           directory,

@@ -247,7 +247,7 @@ public final class Gather<R, T> implements WorldWatch.Listener {
     change.after().end().ifPresent(this::onTerminated);
   }
 
-  /** Fails the receiver on a rank as soon as its request is bound to a proc that has ended. */
+  /** Fails a rank whose proc has ended, unless the request can still go to its successor. */
   private void checkProc(ProcId proc) {
     int position = receivers.position(proc.rank().value());
     if (state.awaits(position) && !ended.isDone()) {

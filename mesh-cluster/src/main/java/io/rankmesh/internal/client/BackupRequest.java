@@ -18,6 +18,7 @@ import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.store.Backups;
 import io.rankmesh.internal.store.StoreDirectory;
 import io.rankmesh.internal.time.WallClock;
+import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Records;
 import io.rankmesh.topology.WorldId;
@@ -66,7 +67,9 @@ public final class BackupRequest {
 
   private CompletableFuture<List<WorldId>> onRecords(Records records) {
     List<WorldRecord> worlds =
-        records.worlds().stream().map(it -> client.codec().decode(it, WorldRecord.class)).toList();
+        records.worlds().stream()
+            .map(it -> new PayloadCodec(client.system()).decode(it, WorldRecord.class))
+            .toList();
     List<CodeJar> code = Backups.code(worlds);
     CompletableFuture<List<Path>> jars = client.pending();
     ActorRef<Command> download = client.start(download(code, jars), "backup");

@@ -27,7 +27,6 @@ import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
-import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.Change.ChangeReply;
 import io.rankmesh.protocol.system.Change.Generation;
@@ -176,10 +175,6 @@ public final class ControlPlaneClient {
 
   Outage outage() {
     return outage;
-  }
-
-  public PayloadCodec codec() {
-    return new PayloadCodec(system);
   }
 
   /**

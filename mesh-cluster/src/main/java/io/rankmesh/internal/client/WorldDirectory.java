@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Where the actors of a world are now. Those come back that an owner on this node restarts, as long
- * as their ranks do. Thread-safe.
+ * Locates the actors of a world. An actor comes back if its owner is on this node and restarts it,
+ * unless its rank is lost for good. Thread-safe.
  */
 public final class WorldDirectory implements Directory {
   private final WorldWatch watch;

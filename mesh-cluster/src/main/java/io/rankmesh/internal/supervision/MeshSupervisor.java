@@ -250,10 +250,7 @@ public final class MeshSupervisor {
     Futures.always(start, () -> self.tell(new RestartEnded(proc)));
   }
 
-  /**
-   * If the actor mesh is stopping, {@link #await} stops the new member, which is then not
-   * announced.
-   */
+  /** Records the outcome of a restart, unless the actor mesh is already stopping. */
   private Behavior<Command> onRestartEnded(ProcId proc) {
     CompletableFuture<MeshMember> start = requireNonNull(restarts.remove(proc));
     if (!mesh.isKeptAlive()) {

@@ -48,7 +48,7 @@ class SilentAgentTest {
             world.agents(IntStream.of(0)),
             Slice.all(world.shape()),
             "type",
-            world.controlPlaneClient().codec().encode("weights"),
+            world.router().codec().encode("weights"),
             Optional.empty());
     agent.probe.expectMessageClass(Gspawn.class);
 

@@ -79,7 +79,7 @@ class SlowSpawnTest {
         ranks,
         "a",
         "type",
-        world.controlPlaneClient().codec().encode("weights"),
+        world.router().codec().encode("weights"),
         Optional.empty(),
         Ownership.stopAllOnFailure(),
         SPAWN);

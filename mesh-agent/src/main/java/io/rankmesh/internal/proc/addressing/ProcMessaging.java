@@ -79,9 +79,7 @@ public final class ProcMessaging implements LinkedProc {
   /** The actors and clients that may open ports. */
   private final Set<ActorId> owners = ConcurrentHashMap.newKeySet();
 
-  /**
-   * Why the actors that have terminated most recently refuse messages, oldest first. Its own lock.
-   */
+  /** How the last actors to terminate have ended, oldest first. Guarded by itself. */
   private final Map<ActorId, FailureCause> terminated = new LinkedHashMap<>();
 
   private final AtomicInteger events = new AtomicInteger();
