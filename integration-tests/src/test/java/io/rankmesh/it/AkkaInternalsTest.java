@@ -42,7 +42,7 @@ class AkkaInternalsTest {
           "io.rankmesh.internal.downing.WaitingNode",
           // FunctionRef and a temporary path of a chosen name, for reply references.
           "io.rankmesh.internal.messaging.ReplyRefs",
-          "io.rankmesh.internal.messaging.ReplyRefs$Directory",
+          "io.rankmesh.internal.messaging.ReplyRefs$Parent",
           // The reachability table, the up number of a member, tombstones and quarantine.
           "io.rankmesh.internal.downing.ClusterInternals");
 
