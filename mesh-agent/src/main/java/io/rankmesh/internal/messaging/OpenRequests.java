@@ -273,7 +273,7 @@ public final class OpenRequests {
               Labels.none(), Optional.empty(), Optional.empty(), Optional.of(replyTo.ask()));
       Outgoing message =
           new Outgoing(new MessageEnvelope(actor, REPLIES, body, headers), port.replies, this);
-      router.send(new Route.ToNode(replyTo.node()), List.of(message));
+      router.send(replyTo.node(), List.of(message));
     }
 
     /**

@@ -364,7 +364,7 @@ public final class Outbox {
     }
 
     void send() {
-      byNode.forEach((node, messages) -> router.send(new Route.ToNode(node), messages));
+      byNode.forEach(router::send);
       afterwards.forEach(Runnable::run);
     }
   }

@@ -81,19 +81,16 @@ public final class Router implements Extension {
   }
 
   /** Sends envelopes, or returns them to their sender. Those to another node must be serialized. */
-  public void send(Route route, List<Outgoing> messages) {
-    if (route instanceof Route.Back back) {
-      messages.forEach(message -> message.returned(back.why()));
-    } else if (route instanceof Route.ToPort direct) {
-      messages.forEach(message -> sendHere(message, direct.port()));
-    } else if (((Route.ToNode) route).node().equals(links.self())) {
+  public void send(String node, List<Outgoing> messages) {
+    if (node.equals(links.self())) {
       messages.forEach(message -> sendHere(message, links.port(message.target())));
     } else {
-      links.to(((Route.ToNode) route).node()).post(messages);
+      links.to(node).post(messages);
     }
   }
 
-  private void sendHere(Outgoing message, InboundPort found) {
+  /** Sends an envelope to a port on this node, or returns it to its sender. */
+  public void sendHere(Outgoing message, InboundPort found) {
     if (!(found instanceof MailboxPort port)) {
       message.returned(found.whyClosed().orElseThrow());
     } else if (admit(message)) {

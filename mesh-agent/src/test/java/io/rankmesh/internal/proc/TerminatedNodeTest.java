@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.actor.FailureCause.SenderTerminated;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
-import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.ReturnedMessage;
@@ -24,11 +23,11 @@ class TerminatedNodeTest {
     Router router = Router.get(node.kit.system());
     PortId port = WorldId.SYSTEM.proc(1).actor("worker", 0).inbox();
     var envelope = MessageEnvelope.of(Router.CLIENT, port, router.serialize("late"));
-    Route route = new Route.ToNode(node.address().replace("mesh@", "other@"));
+    String other = node.address().replace("mesh@", "other@");
     List<ReturnedMessage> returned = new ArrayList<>();
     node.close();
 
-    router.send(route, List.of(new Outgoing(envelope, new Target(port, 1), returned::add)));
+    router.send(other, List.of(new Outgoing(envelope, new Target(port, 1), returned::add)));
 
     assertThat(returned).map(ReturnedMessage::cause).containsExactly(new SenderTerminated());
     assertThat(node.links.drain(Long.MAX_VALUE)).isDone();

@@ -14,7 +14,6 @@ import io.rankmesh.internal.link.NodeLost;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.messaging.MailboxPort;
-import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcSetup;
@@ -75,15 +74,12 @@ public final class AddressBook {
   private boolean isClosed;
   private boolean isRetryScheduled;
 
-  /** The route to an incarnation of a proc. */
-  private record Located(Route route, long incarnation) {
-    static Located back(FailureCause why) {
-      return new Located(new Route.Back(why), Target.ANY_INCARNATION);
-    }
+  /** Passes a message on: to a node, to a port on this one, or back to its sender. */
+  private interface Route {
+    void send(Outgoing message);
 
-    void send(Router router, Outgoing message) {
-      message.bind(incarnation);
-      router.send(route, List.of(message));
+    static Route back(FailureCause why) {
+      return message -> message.returned(why);
     }
   }
 
@@ -129,20 +125,20 @@ public final class AddressBook {
 
   /** Sends a message by name. */
   void send(Outgoing message) {
-    Optional<Located> located = locateUnlessQueued(message);
-    if (located.isEmpty() && router.admit(message)) {
-      located = locateOrEnqueue(message);
+    Optional<Route> route = locateUnlessQueued(message);
+    if (route.isEmpty() && router.admit(message)) {
+      route = locateOrEnqueue(message);
     }
-    located.ifPresent(to -> to.send(router, message));
+    route.ifPresent(to -> to.send(message));
   }
 
-  private synchronized Optional<Located> locateUnlessQueued(Outgoing message) {
+  private synchronized Optional<Route> locateUnlessQueued(Outgoing message) {
     return queues.containsKey(procOf(message)) ? Optional.empty() : locate(message);
   }
 
-  private synchronized Optional<Located> locateOrEnqueue(Outgoing message) {
-    Optional<Located> located = locateUnlessQueued(message);
-    if (located.isEmpty()) {
+  private synchronized Optional<Route> locateOrEnqueue(Outgoing message) {
+    Optional<Route> route = locateUnlessQueued(message);
+    if (route.isEmpty()) {
       ProcId to = procOf(message);
       Deque<Waiting> queue = queues.computeIfAbsent(to, first -> new ArrayDeque<>());
       queue.add(new Waiting(message, AwakeClock.nanos()));
@@ -151,20 +147,18 @@ public final class AddressBook {
         scheduleRetry();
       }
     }
-    return located;
+    return route;
   }
 
-  private synchronized Optional<Located> locate(Outgoing message) {
+  private synchronized Optional<Route> locate(Outgoing message) {
     if (isClosed) { // a thread can outlive its proc, and must not reach a later world's procs
-      return Optional.of(Located.back(new NoSuchName(setup.proc())));
+      return Optional.of(Route.back(new NoSuchName(setup.proc())));
     }
     PortId port = message.target().port();
     ProcId to = procOf(message);
     if (to.equals(CONTROL_PLANE.owner().owner())) {
       return Optional.of(
-          port.equals(CONTROL_PLANE)
-              ? toControlPlane()
-              : Located.back(new NoSuchName(port.owner())));
+          port.equals(CONTROL_PLANE) ? toControlPlane() : Route.back(new NoSuchName(port.owner())));
     }
     LinkedProc here = links.local(to);
     if (here != null || message.envelope().body().payload().isEmpty()) {
@@ -172,21 +166,28 @@ public final class AddressBook {
       // the reason with which the message is returned.
       long incarnation =
           here == null ? message.target().incarnation() : here.incarnation().number();
-      return Optional.of(new Located(new Route.ToNode(links.self()), incarnation));
+      return Optional.of(toNode(links.self(), incarnation));
     }
     return address(to)
         .map(
             known ->
-                new Located(
-                    known.route(),
+                toNode(
+                    known.node(),
                     known.incarnation().map(Incarnation::number).orElse(Target.ANY_INCARNATION)));
   }
 
-  private Located toControlPlane() {
+  private Route toNode(String node, long incarnation) {
+    return message -> {
+      message.bind(incarnation);
+      router.send(node, List.of(message));
+    };
+  }
+
+  private Route toControlPlane() {
     MailboxPort port =
         new MailboxPort(
             router, self, CONTROL_PLANE, SystemMessage.class, controlPlane, MailboxPort.Kind.PLAIN);
-    return new Located(new Route.ToPort(port), Target.ANY_INCARNATION);
+    return message -> router.sendHere(message, port);
   }
 
   private synchronized Optional<AddressTable.Entry> address(ProcId proc) {
@@ -221,16 +222,16 @@ public final class AddressBook {
     Optional<Waiting> next = first(to);
     for (int sent = 0; next.isPresent(); sent++) {
       Waiting waiting = next.get();
-      Optional<Located> route = locate(waiting.message());
+      Optional<Route> route = locate(waiting.message());
       if (route.isPresent() && sent >= MAX_BATCH && !isClosed()) {
         commands.tell(new ProcAgentCommand.RouteMessages());
         return;
       }
-      route = route.or(() -> giveUp.apply(waiting).map(Located::back));
+      route = route.or(() -> giveUp.apply(waiting).map(Route::back));
       if (route.isEmpty()) {
         return;
       }
-      route.get().send(router, waiting.message());
+      route.get().send(waiting.message());
       next = removeFirst(to);
     }
   }

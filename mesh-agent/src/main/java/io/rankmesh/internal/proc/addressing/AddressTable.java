@@ -2,7 +2,6 @@ package io.rankmesh.internal.proc.addressing;
 
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.NoSuchName;
-import io.rankmesh.internal.messaging.Route;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
@@ -24,9 +23,9 @@ final class AddressTable {
    *
    * @param incarnation empty if the address is from a Configure message
    */
-  record Entry(ProcAddress address, Optional<Incarnation> incarnation, Route route) {
+  record Entry(ProcAddress address, Optional<Incarnation> incarnation, String node) {
     Entry(ProcAddress address, Optional<Incarnation> incarnation) {
-      this(address, incarnation, new Route.ToNode(address.node()));
+      this(address, incarnation, address.node());
     }
   }
 
