@@ -121,11 +121,8 @@ public final class Gather<R, T> implements WorldWatch.Listener {
    */
   public static <R, T> CompletableFuture<T> ask(
       WorldClient world, Executor threads, Request<R, T> request) {
-    return ask(
-        world,
-        threads,
-        new Timing(AwakeClock::nanos, world.settings().lateReportTimeout()),
-        request);
+    Timing timing = new Timing(AwakeClock::nanos, world.settings().lateReportTimeout());
+    return ask(world, threads, timing, request);
   }
 
   static <R, T> CompletableFuture<T> ask(

@@ -83,6 +83,7 @@ public record ActorRequests(
             origin,
             spawn.messages(),
             Optional.empty(),
+            /* isOfService= */ false,
             (ports, runtime) -> spawn.behavior().apply(ports))
         .whenComplete(
             (reference, failure) -> {
@@ -186,6 +187,7 @@ public record ActorRequests(
         origin,
         type.messages(),
         type.stopMessage(),
+        /* isOfService= */ false,
         (ports, runtime) -> {
           Object decoded = decode(unread.getAndSet(null), type);
           SpawnContext context =

@@ -175,17 +175,8 @@ public final class ActorLifecycle {
       Origin origin,
       Class<M> messages,
       Optional<M> stopMessage,
+      boolean isOfService,
       BiFunction<Ports, ActorRuntime, Behavior<M>> behavior) {
-    return start(name, origin, messages, stopMessage, behavior, /* isOfService= */ false);
-  }
-
-  private <M> CompletableFuture<ActorRef<Object>> start(
-      String name,
-      Origin origin,
-      Class<M> messages,
-      Optional<M> stopMessage,
-      BiFunction<Ports, ActorRuntime, Behavior<M>> behavior,
-      boolean isOfService) {
     Optional<String> obstacle = ledger.start(name, origin, setup.now());
     if (obstacle.isPresent()) {
       return refused(name, obstacle.get());
@@ -227,8 +218,8 @@ public final class ActorLifecycle {
             origin,
             service.messages(),
             service.stopMessage(),
-            behavior,
-            /* isOfService= */ true)
+            /* isOfService= */ true,
+            behavior)
         .isCompletedExceptionally()) {
       ActorId actor = setup.proc().actor(name, 0);
       onBegan(new ProcAgentCommand.ActorBegan(actor, requireNonNull(children.get(actor)).ref()));
