@@ -2,10 +2,16 @@ package io.rankmesh.internal.messaging;
 
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.topology.ActorId;
+import java.util.Optional;
 
 /** What a sender knows of the actors of one world. Its methods are thread-safe, and never block. */
 public interface Directory {
   Location locate(ActorId member);
+
+  /** Returns a value that stays equal while no location changes, and no member may come back. */
+  default Optional<?> version() {
+    return Optional.empty();
+  }
 
   /** Describes what a member is doing, for a message that has waited for it in vain. */
   default String whyUnavailable(ActorId member) {

@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the casts and asks of a node, and acts on the {@link Location} of each receiver: a message
@@ -88,14 +89,12 @@ public final class Outbox {
   List<Receipt> post(Receivers receivers, List<Outgoing> messages, Bodies atOnce, Bodies later) {
     long now = AwakeClock.nanos();
     Batch batch = new Batch();
+    List<Location> locations = receivers.locate();
     List<Receipt> receipts = new ArrayList<>(messages.size());
     for (int position = 0; position < messages.size(); position++) {
       Outgoing message = messages.get(position);
-      Key key = new Key(receivers.directory(), receivers.member(position));
-      Location location = locate(key);
-      // Only a restartable member gets a queue. One that is left over is used, to keep the order.
-      Member member =
-          location.mayComeBack() ? members.computeIfAbsent(key, Member::new) : members.get(key);
+      Location location = unlessClosed(locations.get(position));
+      Member member = queueOf(receivers, position, location);
       Receipt receipt = RETURNED;
       if (location instanceof Location.Gone gone) {
         batch.refuse(message, gone.why());
@@ -117,8 +116,16 @@ public final class Outbox {
     return receipts;
   }
 
-  private Location locate(Key key) {
-    Location location = key.directory().locate(key.member());
+  /** Only a restartable member gets a queue. One that is left over is used, to keep the order. */
+  private @Nullable Member queueOf(Receivers receivers, int position, Location location) {
+    if (!location.mayComeBack() && members.isEmpty()) {
+      return null;
+    }
+    Key key = new Key(receivers.directory(), receivers.member(position));
+    return location.mayComeBack() ? members.computeIfAbsent(key, Member::new) : members.get(key);
+  }
+
+  private Location unlessClosed(Location location) {
     return isClosed && location.mayComeBack()
         ? new Location.Gone(new SenderTerminated())
         : location;
@@ -239,7 +246,7 @@ public final class Outbox {
 
     synchronized void tick() {
       long now = AwakeClock.nanos();
-      Location location = locate(key);
+      Location location = unlessClosed(key.directory().locate(key.member()));
       queue.setLocation(location, now);
       queue.tick(() -> new MemberUnavailable(key.directory().whyUnavailable(key.member())), now);
       advance();

@@ -7,8 +7,11 @@ import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 /**
@@ -18,7 +21,21 @@ import java.util.stream.IntStream;
  * @param ranks the rank in the world for each position; sorted if there is no slice
  */
 public record Receivers(
-    Directory directory, Optional<Slice> slice, int[] ranks, List<Target> inboxes) {
+    Directory directory,
+    Optional<Slice> slice,
+    int[] ranks,
+    List<Target> inboxes,
+    AtomicReference<Located> cache) {
+
+  /**
+   * The locations in one version of the directory. A stream of casts would spend half its time on
+   * finding them.
+   */
+  record Located(Optional<?> version, List<Location> locations) {}
+
+  private Receivers(Directory directory, Optional<Slice> slice, int[] ranks, List<Target> inboxes) {
+    this(directory, slice, ranks, inboxes, new AtomicReference<>());
+  }
 
   public static Receivers of(Directory directory, WorldId world, String actor, Slice slice) {
     int[] ranks = new int[slice.size()];
@@ -52,6 +69,23 @@ public record Receivers(
   /** Returns the position of the actor on a rank of the world; negative if there is none. */
   public int position(int rank) {
     return slice.isPresent() ? slice.get().rankOf(rank) : Arrays.binarySearch(ranks, rank);
+  }
+
+  /** Returns the location of the actor at each position. */
+  List<Location> locate() {
+    Optional<?> version = directory.version();
+    Located last = cache.get();
+    if (last != null && last.version().equals(version)) {
+      return last.locations();
+    }
+    List<Location> locations = new ArrayList<>(size());
+    inboxes.forEach(inbox -> locations.add(directory.locate(inbox.port().owner())));
+    if (version.isPresent() && locations.stream().noneMatch(Location::mayComeBack)) {
+      Map<Location, Location> shared = new HashMap<>();
+      locations.replaceAll(each -> shared.computeIfAbsent(each, first -> first));
+      cache.set(new Located(version, locations));
+    }
+    return locations;
   }
 
   /** Returns the node on which the actor at a position runs now. */

@@ -66,6 +66,11 @@ public final class WorldDirectory implements Directory {
         .orElseGet(() -> new Location.ComingBack(true));
   }
 
+  @Override
+  public Optional<?> version() {
+    return owners.isEmpty() ? Optional.of(watch.state()) : Optional.empty();
+  }
+
   private static Optional<ProcHealth> finalLoss(CachedWorld world, CachedRank rank) {
     Ranks ranks = new Ranks(List.of(rank.id().rank().value()));
     return rank.loss()
