@@ -45,6 +45,7 @@ groups:
           description: >-
             `mesh world show {{ $labels.world }}` shows what they are waiting for. If they are waiting for a host, start another `mesh host`,
             or stop a world that is not needed. If they are starting, read their output with `mesh logs {{ $labels.world }}`.
+            If members of a service are loading, read the log of their node.
 
       - alert: MeshNodesUnresponsive
         expr: max(mesh_nodes_unresponsive) > 0

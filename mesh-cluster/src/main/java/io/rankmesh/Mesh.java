@@ -245,7 +245,8 @@ public final class Mesh implements Extension, AutoCloseable {
    *
    * <p>The ranks run in the JVMs of the nodes that have the role {@code mesh-host} and have made
    * this call. Any other caller only gets the handle. Ranks move when their node leaves or is lost,
-   * and a member that fails or stops is restarted. Each start begins without state.
+   * and a member that fails or stops is restarted. Each start begins without state, apart from the
+   * value of a {@link io.rankmesh.actor.Preparation}.
    *
    * <p>Messages wait for a member that is starting, moving or restarting: an ask until its timeout,
    * and others for {@code mesh.link.delivery-timeout}. They then fail with {@link
@@ -464,6 +465,19 @@ public final class Mesh implements Extension, AutoCloseable {
   public CompletableFuture<Done> whenUp() {
     return Callbacks.forCaller(
         node.map(MeshNode::whenUp).orElse(CompletableFuture.completedFuture(Done.getInstance())));
+  }
+
+  /**
+   * Returns whether this node should get traffic, and a rolling update may stop the next one. It
+   * sends no message, so use it as the readiness check of any framework. Declare the node's
+   * services before the first call.
+   *
+   * <p>A node becomes ready when it is {@linkplain #whenUp up}, and the members that the mesh has
+   * planned for it serve. It then stays ready until it shuts down, whatever fails, because it can
+   * still pass requests to all other members. A client outside the cluster is always ready.
+   */
+  public boolean isReady() {
+    return node.map(MeshNode::isReady).orElse(true);
   }
 
   /**

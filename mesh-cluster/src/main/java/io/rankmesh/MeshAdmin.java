@@ -67,7 +67,8 @@ public final class MeshAdmin {
   /**
    * Returns whether the control plane replies to this node. A control plane node is not ready until
    * it has joined and received the state. Until then, the node does not count towards a quorum, so
-   * a rolling update must not stop the next node. The call is cheap enough for a readiness probe.
+   * a rolling update must not stop the next node. This is the readiness of a node that only runs
+   * the control plane; for a node of an application, use {@link Mesh#isReady}.
    *
    * @return never fails
    */

@@ -86,6 +86,8 @@ class ApplicationThreadsTest {
           "runs in the caller's thread or executor",
           "ActorType.of|ServiceSpec.of|Mesh.service|ActorRuntime.(runBlocking|reportProgress)",
           "is the code of an actor",
+          "Preparation.of",
+          "runs on a thread of its own",
           "Compute.(run|execute|map|tryMap|flow)|RankLocal.of|RankContext.checkpoint",
           "runs on a rank",
           "(Async)?Communicator.(allReduce|reduce|reduceScatter)",

@@ -206,7 +206,15 @@ public final class HostAgent {
     return isHandled.thenCompose(
         handled ->
             handled
-                ? stops.whenShutDown().thenCompose(exited -> output.whenRead())
+                ? stops
+                    .whenShutDown()
+                    .thenCompose(exited -> output.whenRead())
+                    .thenCompose(
+                        read ->
+                            Background.completeOnTimeout(
+                                children.services().whenClosed(),
+                                Done.getInstance(),
+                                actorStopTimeout))
                 : CompletableFuture.completedFuture(Done.getInstance()));
   }
 
@@ -226,15 +234,27 @@ public final class HostAgent {
         });
   }
 
-  /** Lets the host on this node run ranks of a service. */
-  public static void declare(ActorRef<HostMessage> agent, ServiceSpec<?> service) {
-    agent.unsafeUpcast().tell(new HostAgentCommand.Declare(service));
+  /**
+   * Lets the host on this node run ranks of a service. Call it once for each service.
+   *
+   * @return completes when the service no longer keeps the node from becoming ready
+   */
+  public static CompletableFuture<Done> declare(
+      ActorRef<HostMessage> agent, ServiceSpec<?> service) {
+    CompletableFuture<Done> ready = new CompletableFuture<>();
+    agent.unsafeUpcast().tell(new HostAgentCommand.Declare(service, ready));
+    return ready;
   }
 
   private Behavior<HostAgentCommand> running(Timers<HostAgentCommand> timers) {
     return Behaviors.receive(HostAgentCommand.class)
         .onMessage(Received.class, then(received -> onReceived(received.message())))
         .onMessage(HostAgentCommand.Declare.class, then(this::onDeclare))
+        .onMessage(
+            HostAgentCommand.PreparationEnded.class, then(children.services()::onPreparationEnded))
+        .onMessage(HostAgentCommand.MemberChanged.class, then(children.services()::onMemberChanged))
+        .onMessage(
+            HostAgentCommand.ReportServices.class, then(due -> lastPoll.ifPresent(this::announce)))
         .onMessage(ChildLaunched.class, then(children::onLaunched))
         .onMessage(ChildExited.class, then(this::onChildExited))
         .onMessage(ProgramReady.class, then(ready -> children.onProgramReady(ready.proc())))
@@ -299,7 +319,9 @@ public final class HostAgent {
         ignore(message, epochs.whyStale(command.epoch()));
         return;
       }
-      if (!(message instanceof HostMessage.Announce) || !command.epoch().equals(epochs.newest())) {
+      boolean isRoutine =
+          message instanceof HostMessage.Announce || message instanceof HostMessage.ServicePlan;
+      if (!isRoutine || !command.epoch().equals(epochs.newest())) {
         context
             .getLog()
             .info(
@@ -412,6 +434,8 @@ public final class HostAgent {
     } else if (message instanceof HostMessage.Announce announce) {
       lastPoll = Optional.of(announce);
       announce(announce);
+    } else if (message instanceof HostMessage.ServicePlan plan && !lifecycle.isExiting()) {
+      children.services().follow(plan);
     } else if (message instanceof HostMessage.FindPort find) {
       find.replyTo().tell(ports.offer(find.world()));
     } else if (message instanceof HostMessage.Refused refused) {
@@ -439,9 +463,8 @@ public final class HostAgent {
   }
 
   private void onDeclare(HostAgentCommand.Declare declare) {
-    if (children.declare(declare.service())) {
-      lastPoll.ifPresent(this::announce);
-    }
+    children.services().declare(declare);
+    lastPoll.ifPresent(this::announce);
   }
 
   private void announce(HostMessage.Announce poll) {
@@ -451,7 +474,7 @@ public final class HostAgent {
             identity(),
             ProcIncarnations.of(children.mayBeRunning()),
             children.health().poll(),
-            children.services(),
+            children.services().report(),
             setup.now().isBefore(downedHostsStopAt)));
   }
 

@@ -9,11 +9,11 @@ import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.japi.function.Function;
-import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.Inspection.ProcSnapshot;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.EpochGuard;
+import io.rankmesh.internal.proc.MemberSetup;
 import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcAgentCommand.CloseClient;
 import io.rankmesh.internal.proc.ProcAgentCommand.NewClient;
@@ -140,7 +140,7 @@ public final class ProcAgent {
       ProcSetup setup,
       Epoch known,
       BooleanSupplier mayRun,
-      Optional<ServiceSpec<?>> service) {
+      Optional<MemberSetup<?>> service) {
     context.setLoggerName(ProcAgent.class);
     this.context = context;
     this.timers = timers;
@@ -168,6 +168,9 @@ public final class ProcAgent {
             setup.proc(), ledger, events, retention, actors::activity, actors::childrenOf);
     supervisor = new Supervisor(context, timers, setup, events);
     Handover handover = new Handover(context, timers, setup, actors, messaging);
+    member =
+        service.map(
+            declared -> new ServiceMember<>(declared, timers, setup, ledger, actors, messaging));
     stop =
         new ProcStop(
             context,
@@ -175,14 +178,12 @@ public final class ProcAgent {
             setup,
             ledger,
             actors,
+            member,
             handover,
             supervisor,
             epochs,
             new ArrayList<>());
     handle = new LocalProc(setup.proc(), self, context.getSelf(), actors);
-    member =
-        service.map(
-            declared -> new ServiceMember<>(declared, timers, setup, ledger, actors, messaging));
   }
 
   /** Returns the behaviour of an agent that knows no control plane yet. */
@@ -196,10 +197,10 @@ public final class ProcAgent {
    * @param known newest known epoch of the control plane; commands of older epochs are ignored
    * @param mayRun checked before each message of an actor. Once it has returned false, it must stay
    *     false, and the caller must {@link #kill} the proc.
-   * @param service the service whose member the proc runs, if its world is one
+   * @param service the member that the proc runs, if its world is a service
    */
   public static Behavior<ProcMessage> create(
-      ProcSetup setup, Epoch known, BooleanSupplier mayRun, Optional<ServiceSpec<?>> service) {
+      ProcSetup setup, Epoch known, BooleanSupplier mayRun, Optional<MemberSetup<?>> service) {
     return Behaviors.setup(
         outer -> {
           ActorRef<ProcMessage> self = outer.getSelf();
@@ -230,7 +231,7 @@ public final class ProcAgent {
 
   private Behavior<ProcAgentCommand> start() {
     LocalProcs.get(context.getSystem()).add(handle);
-    member.ifPresent(ServiceMember::start);
+    member.ifPresent(it -> it.startWhenPrepared(context.getSelf()));
     if (setup.mode() == ProcMode.JOINING) {
       join(epochs.newest());
     }
@@ -250,7 +251,10 @@ public final class ProcAgent {
         .onMessage(
             ProcAgentCommand.SummarizeFailures.class,
             then(timer -> member.ifPresent(ServiceMember::summarizeFailures)))
-        .onMessage(ProcAgentCommand.ActorBegan.class, then(actors::onBegan))
+        .onMessage(ProcAgentCommand.ActorBegan.class, then(this::onActorBegan))
+        .onMessage(
+            ProcAgentCommand.MemberSettled.class,
+            then(timer -> member.ifPresent(ServiceMember::onSettled)))
         .onMessage(ProcAgentCommand.StartTimeout.class, then(actors::onStartTimeout))
         .onMessage(ProcAgentCommand.MailboxDrained.class, then(actors::onMailboxDrained))
         .onMessage(ProcAgentCommand.StopTimeout.class, then(actors::onStopTimeout))
@@ -273,7 +277,7 @@ public final class ProcAgent {
         .onMessage(
             ProcAgentCommand.MessageReturned.class,
             returned -> onSupervisionEvent(messaging.event(returned.message())))
-        .onMessage(ProcAgentCommand.ProcAbortTimeout.class, timer -> stop.end(0))
+        .onMessage(ProcAgentCommand.ProcAbortTimeout.class, timer -> stop.onAbortTimeout())
         .onMessage(ProcAgentCommand.CheckStopped.class, timer -> stop.terminateIfStopped())
         .onMessage(ProcAgentCommand.JvmExits.class, exits -> stop.onJvmExits())
         .onMessage(ProcAgentCommand.Kill.class, kill -> stop.kill())
@@ -302,7 +306,9 @@ public final class ProcAgent {
     } else if (message instanceof ResourceMessage.StopAll request) {
       return stop.onStopAll(request);
     } else if (message instanceof ResourceMessage.GetRankStatus request) {
-      requests.onGetRankStatus(request);
+      member
+          .flatMap(it -> it.statusWhilePreparing(request.name()))
+          .ifPresentOrElse(request.replyTo()::tell, () -> requests.onGetRankStatus(request));
     } else if (message instanceof ResourceMessage.GetState request) {
       requests.onGetState(request);
     } else if (message instanceof ResourceMessage.KeepaliveGetState request) {
@@ -500,6 +506,11 @@ public final class ProcAgent {
         introspection.liveActors(),
         events.failedActors(),
         introspection.actors(setup.now()));
+  }
+
+  private void onActorBegan(ProcAgentCommand.ActorBegan began) {
+    actors.onBegan(began);
+    member.ifPresent(it -> it.onBegan(began));
   }
 
   private Behavior<ProcAgentCommand> onActorTerminated(Terminated signal) {

@@ -9,25 +9,20 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * A readiness check for Akka Management: {@link io.rankmesh.MeshAdmin#isReady}. It is registered by
- * this module's {@code reference.conf}, and limited by {@code
- * akka.management.health-checks.check-timeout}. Thread-safe.
+ * A readiness check for Akka Management: {@link Mesh#isReady}. It is registered by this module's
+ * {@code reference.conf}. Thread-safe.
  */
 public final class MeshReady implements Supplier<CompletionStage<Boolean>> {
   private final Mesh mesh;
-  private CompletableFuture<Boolean> latest = CompletableFuture.completedFuture(false);
 
   /** Creates the check of a node. Akka Management calls this constructor. */
   public MeshReady(ActorSystem system) {
     this.mesh = Mesh.get(Adapter.toTyped(system));
   }
 
-  /** Returns the result, which never fails. Concurrent callers share one request. */
+  /** Returns the result, which never fails. */
   @Override
-  public synchronized CompletionStage<Boolean> get() {
-    if (latest.isDone()) {
-      latest = mesh.admin().isReady();
-    }
-    return Callbacks.forCaller(latest.copy());
+  public CompletionStage<Boolean> get() {
+    return Callbacks.forCaller(CompletableFuture.completedFuture(mesh.isReady()));
   }
 }

@@ -56,9 +56,8 @@ final class SnapshotGauges {
     add(Metric.WORLDS.with("status", world.status().toString()), 1);
     add(ranks(name, "ALIVE"), 0);
     for (ProcInfo proc : world.procs()) {
-      boolean hasFailedActor =
-          proc.health() instanceof ProcHealth.Alive && proc.failure().isPresent();
-      add(ranks(name, hasFailedActor ? "ACTOR_FAILED" : Words.constant(proc.health())), 1);
+      boolean isAlive = proc.health() instanceof ProcHealth.Alive;
+      add(ranks(name, isAlive ? RankCondition.of(proc).name() : Words.constant(proc.health())), 1);
     }
     for (PendingRanks pending : world.pending()) {
       add(

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.japi.function.Function;
+import akka.japi.function.Function2;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
@@ -31,14 +32,16 @@ public final class ServiceSpec<M> {
   private final WorldId id;
   private final Shape shape;
   private final Class<M> messages;
-  private final Function<SpawnContext, Behavior<M>> behavior;
+  private final Optional<Preparation<?>> preparation;
+  private final Function2<SpawnContext, Optional<?>, Behavior<M>> behavior;
   private final Optional<M> stopMessage;
 
   private ServiceSpec(
       WorldId id,
       Shape shape,
       Class<M> messages,
-      Function<SpawnContext, Behavior<M>> behavior,
+      Optional<Preparation<?>> preparation,
+      Function2<SpawnContext, Optional<?>, Behavior<M>> behavior,
       Optional<M> stopMessage) {
     if (id.isReserved() || id.name().equals(ProcMessage.AGENT_NAME)) {
       throw new IllegalArgumentException(
@@ -53,12 +56,13 @@ public final class ServiceSpec<M> {
     this.id = id;
     this.shape = shape;
     this.messages = requireNonNull(messages, "messages");
-    this.behavior = requireNonNull(behavior, "behavior");
+    this.preparation = preparation;
+    this.behavior = behavior;
     this.stopMessage = stopMessage;
   }
 
   /**
-   * Describes a service without further options.
+   * Describes a service whose members start quickly.
    *
    * @param name the name of the world and of its members, {@code [A-Za-z_][A-Za-z0-9_-]*}
    * @param shape such as {@code part=6} or {@code host=3,slot=2}. The ranks spread over as many
@@ -69,8 +73,41 @@ public final class ServiceSpec<M> {
    */
   public static <M> ServiceSpec<M> of(
       String name, String shape, Class<M> messages, Function<SpawnContext, Behavior<M>> behavior) {
+    requireNonNull(behavior, "behavior");
     return new ServiceSpec<>(
-        new WorldId(name), Shape.parse(shape), messages, behavior, Optional.empty());
+        new WorldId(name),
+        Shape.parse(shape),
+        messages,
+        Optional.empty(),
+        (spawn, none) -> behavior.apply(spawn),
+        Optional.empty());
+  }
+
+  /**
+   * Describes a service whose ranks load on their new node before they leave the old one. The name
+   * and shape are those of {@link #of(String, String, Class, Function)}.
+   *
+   * @param behavior creates the behaviour from the prepared value, on the member's thread. The
+   *     previous member has stopped by then, so this is the place to catch up with its writes. A
+   *     member that replaces a failed one gets the same value, and so no member may close it.
+   * @param <P> type of the prepared value
+   * @throws IllegalArgumentException if the name or shape is invalid
+   */
+  @SuppressWarnings("unchecked") // the value comes from this preparation
+  public static <M, P> ServiceSpec<M> of(
+      String name,
+      String shape,
+      Class<M> messages,
+      Preparation<P> preparation,
+      Function2<SpawnContext, P, Behavior<M>> behavior) {
+    requireNonNull(behavior, "behavior");
+    return new ServiceSpec<>(
+        new WorldId(name),
+        Shape.parse(shape),
+        messages,
+        Optional.of(preparation),
+        (spawn, value) -> behavior.apply(spawn, (P) value.orElseThrow()),
+        Optional.empty());
   }
 
   /**
@@ -85,7 +122,12 @@ public final class ServiceSpec<M> {
    */
   public ServiceSpec<M> withStopMessage(M message) {
     return new ServiceSpec<>(
-        id, shape, messages, behavior, Optional.of(requireNonNull(message, "message")));
+        id,
+        shape,
+        messages,
+        preparation,
+        behavior,
+        Optional.of(requireNonNull(message, "message")));
   }
 
   /** Returns the name of the service's world, which is also the name of each member. */
@@ -105,9 +147,17 @@ public final class ServiceSpec<M> {
     return stopMessage;
   }
 
-  /** Returns the behaviour for one start of a member. */
-  public Behavior<M> create(SpawnContext context) {
-    return Behaviors.setup(actor -> behavior.apply(context));
+  public Optional<Preparation<?>> preparation() {
+    return preparation;
+  }
+
+  /**
+   * Returns the behaviour for one start of a member.
+   *
+   * @param prepared the value from the {@link #preparation}, if the service has one
+   */
+  public Behavior<M> create(SpawnContext context, Optional<?> prepared) {
+    return Behaviors.setup(actor -> behavior.apply(context, prepared));
   }
 
   @Override

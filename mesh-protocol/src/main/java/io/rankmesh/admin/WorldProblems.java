@@ -173,7 +173,7 @@ public record WorldProblems(
     }
   }
 
-  /** Why a world is not LIVE or has ended, other than a {@link RankFailure}. */
+  /** Why a world is waiting, is not LIVE or has ended, other than a {@link RankFailure}. */
   public sealed interface WorldCause {
 
     /**
@@ -271,6 +271,44 @@ public record WorldProblems(
       @Override
       public String toString() {
         return "host " + RankFailure.address(node) + " gets no ranks: " + error;
+      }
+    }
+
+    /**
+     * A host is loading ranks of a service.
+     *
+     * @param isAhead whether their members still run on other hosts meanwhile
+     */
+    record Loading(String node, RankSet ranks, boolean isAhead) implements WorldCause {
+      @Override
+      public String toString() {
+        return (isAhead
+                ? "host %s is preparing to take over ranks [%s]"
+                : "host %s is loading ranks [%s]")
+            .formatted(RankFailure.address(node), ranks);
+      }
+    }
+
+    /** A host has failed to prepare or start ranks of a service. They may be serving elsewhere. */
+    record CannotStart(String node, RankSet ranks, String error) implements WorldCause {
+      @Override
+      public String toString() {
+        return "host %s could not start ranks [%s], and will try again: %s; see the log of that node"
+            .formatted(RankFailure.address(node), ranks, error);
+      }
+    }
+
+    /**
+     * The member of a service ignores an interrupt. Its rank can't start again, because it would
+     * then run twice.
+     *
+     * @param activity the handler in which the member is blocked
+     */
+    record CannotStop(String node, ProcId proc, String activity) implements WorldCause {
+      @Override
+      public String toString() {
+        return "host %s can't stop %s, whose member ignores an interrupt (%s); the rank starts again when that code returns, or when you have restarted that node"
+            .formatted(RankFailure.address(node), proc, activity);
       }
     }
 

@@ -156,12 +156,15 @@ public record WorldSnapshot(
   /**
    * A proc that has joined.
    *
-   * @param failure the first failed actor with its cause, and the number of other failed actors
+   * @param failure the first failed actor with its cause, and the number of other failed actors. In
+   *     a service, it is why the member can't start or stop now.
    * @param failedActors the last {@value #MAX_FAILED} failed actors, oldest first, each with its
    *     latest failure; long causes are truncated
    * @param lostIncarnation the newest incarnation number of the rank that was lost, not stopped as
    *     planned; 0 if there is none
    * @param host the node of its host, if the proc has a node of its own and the host is known
+   * @param isLoading whether its world is a service, and its member is still being prepared or
+   *     started
    */
   public record ProcInfo(
       ProcId proc,
@@ -174,7 +177,8 @@ public record WorldSnapshot(
       Optional<String> failure,
       List<FailedActor> failedActors,
       long lostIncarnation,
-      Optional<String> host) {
+      Optional<String> host,
+      boolean isLoading) {
     /** Maximum number of failed actors listed for a proc, which limits the size of snapshots. */
     public static final int MAX_FAILED = 20;
 
@@ -206,7 +210,8 @@ public record WorldSnapshot(
           failure,
           failedActors,
           incarnation.number() - 1,
-          Optional.empty());
+          Optional.empty(),
+          false);
     }
 
     /** Returns the same proc with another health. */
@@ -222,7 +227,8 @@ public record WorldSnapshot(
           failure,
           failedActors,
           lostIncarnation,
-          host);
+          host,
+          isLoading);
     }
   }
 

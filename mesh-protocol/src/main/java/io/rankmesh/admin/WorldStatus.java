@@ -12,7 +12,7 @@ public sealed interface WorldStatus {
     }
   }
 
-  /** All procs of the world have joined and are healthy. */
+  /** All procs of the world have joined and are healthy. In a service, all members serve. */
   record Live() implements WorldStatus {
     @Override
     public String toString() {

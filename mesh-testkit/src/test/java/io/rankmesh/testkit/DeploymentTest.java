@@ -35,6 +35,7 @@ class DeploymentTest {
     Documentation.assertJavaIsPartOf(
         "docs/how-to/run-a-service.md",
         Path.of("src/test/java/io/rankmesh/testkit/Index.java"),
+        Path.of("src/test/java/io/rankmesh/testkit/Catalog.java"),
         Path.of("src/test/java/io/rankmesh/testkit/Batcher.java"));
   }
 

@@ -89,7 +89,8 @@ class SystemActorTest {
                 Optional.empty(),
                 List.of(),
                 0,
-                Optional.of("h")));
+                Optional.of("h"),
+                false));
   }
 
   @Test

@@ -7,7 +7,6 @@ import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import com.typesafe.config.Config;
-import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.Environment.CodeJar;
 import io.rankmesh.admin.Environment.Exec;
@@ -30,6 +29,7 @@ import io.rankmesh.internal.host.outputstore.OutputStore;
 import io.rankmesh.internal.os.Platform;
 import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.os.TemporaryFiles;
+import io.rankmesh.internal.proc.MemberSetup;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.DebugTarget;
@@ -152,7 +152,7 @@ final class ChildLauncher {
    * @param service the service whose member the proc runs, if its world is one
    */
   LocalChild startLocal(
-      Launch launch, int localRank, Epoch epoch, Optional<ServiceSpec<?>> service) {
+      Launch launch, int localRank, Epoch epoch, Optional<MemberSetup<?>> service) {
     ProcIncarnation proc = launch.proc();
     ActorRef<HostAgentCommand> host = context.getSelf();
     host.tell(new ChildLaunched(proc, setup.pid(), Optional.empty()));
@@ -185,7 +185,7 @@ final class ChildLauncher {
       long pid,
       boolean isPlannedRestart,
       Epoch epoch,
-      Optional<ServiceSpec<?>> service,
+      Optional<MemberSetup<?>> service,
       IntConsumer onTerminated) {
     ProcSetup procSetup =
         new ProcSetup(

@@ -2,7 +2,6 @@ package io.rankmesh.internal.host;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
-import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Inspection.ChildState;
@@ -28,6 +27,7 @@ import io.rankmesh.internal.host.core.SpawnPlanner.Exited;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
 import io.rankmesh.internal.host.core.StoppedWorld;
 import io.rankmesh.internal.host.outputstore.OutputStore;
+import io.rankmesh.internal.proc.MemberSetup;
 import io.rankmesh.internal.subprocess.ChildProcess;
 import io.rankmesh.internal.subprocess.LeasePeriod;
 import io.rankmesh.internal.time.Timers;
@@ -51,7 +51,6 @@ import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
-import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +60,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -91,7 +89,7 @@ public final class ChildSupervisor {
   private final LeasedProcs leased;
   private final ProcStopper stopper;
   private final Map<ProcIncarnation, RunningChild> running = new HashMap<>();
-  private final Map<WorldId, ServiceSpec<?>> services = new HashMap<>();
+  private final HostedServices services;
 
   /**
    * The procs of services whose actors have not all terminated, each with its exit if the host has
@@ -123,6 +121,7 @@ public final class ChildSupervisor {
     this.controlPlane = batcher.controlPlane();
     this.stopResults = batcher.stopResults();
     this.rejoins = rejoins;
+    this.services = new HostedServices(context, timers, setup);
     this.leased = new LeasedProcs(timers, setup, controlPlane, this::kill);
     this.launcher = new ChildLauncher(context, hostAgent, setup, controlPlane, leased, output);
     this.monitor = new ProcMonitor(timers, setup.detection(), controlPlane, table, this::kill);
@@ -137,15 +136,8 @@ public final class ChildSupervisor {
             running::get);
   }
 
-  /** Lets this host run ranks of a service. Returns false if it was declared before. */
-  public boolean declare(ServiceSpec<?> service) {
-    return services.putIfAbsent(service.id(), service) == null;
-  }
-
-  /** Returns the shape of each declared service. */
-  public Map<WorldId, Shape> services() {
-    return services.values().stream()
-        .collect(Collectors.toMap(ServiceSpec::id, ServiceSpec::shape));
+  public HostedServices services() {
+    return services;
   }
 
   /**
@@ -214,9 +206,9 @@ public final class ChildSupervisor {
 
   private void startLocal(Launch launch) {
     ProcIncarnation proc = launch.proc();
-    Optional<ServiceSpec<?>> service =
+    Optional<MemberSetup<?>> service =
         launch.environment() instanceof Environment.Service
-            ? Optional.ofNullable(services.get(proc.proc().world()))
+            ? services.start(proc)
             : Optional.empty();
     LocalChild child = launcher.startLocal(launch, localRank(proc), rejoins.newest(), service);
     rejoins.onJoined(proc, child.agent(), rejoins.newest());
@@ -342,6 +334,7 @@ public final class ChildSupervisor {
    * its process. Returns the requests to stop a world or the host that are now complete.
    */
   public List<StopDone> onAgentTerminated(ProcIncarnation proc) {
+    services.onTerminated(proc);
     Optional.ofNullable(members.remove(proc)).ifPresent(exit -> report(exit.stream().toList()));
     if (!lifecycle.agentTerminated(proc)) {
       stopper.stop(proc, "its agent has stopped");
@@ -470,6 +463,7 @@ public final class ChildSupervisor {
   public void close() {
     launcher.close(running.values());
     leased.close();
+    services.close();
   }
 
   private void reportStart(ProcIncarnation proc, long pid) {

@@ -5,9 +5,11 @@ import akka.actor.DeadLetterSuppression;
 import akka.remote.PriorityMessage;
 import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.internal.proc.MemberSetup;
 import io.rankmesh.internal.subprocess.ChildProcess;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,8 +21,22 @@ import java.util.concurrent.CompletableFuture;
 public sealed interface HostAgentCommand extends DeadLetterSuppression {
   record Received(HostMessage message) implements HostAgentCommand {}
 
-  /** The application on this node has declared a service. */
-  record Declare(ServiceSpec<?> service) implements HostAgentCommand {}
+  /**
+   * The application on this node has declared a service for the first time.
+   *
+   * @param ready completes when the service no longer keeps the node from becoming ready
+   */
+  record Declare(ServiceSpec<?> service, CompletableFuture<Done> ready)
+      implements HostAgentCommand {}
+
+  /** An attempt to prepare a rank of a service has succeeded or failed. */
+  record PreparationEnded(ProcId rank) implements HostAgentCommand {}
+
+  /** The member of a service has a new state. */
+  record MemberChanged(ProcIncarnation proc, MemberSetup.State state) implements HostAgentCommand {}
+
+  /** Timer: tells the control plane about the latest changes of the services. */
+  record ReportServices() implements HostAgentCommand {}
 
   /** A proc is running; {@code process} is empty for a proc inside this JVM. */
   record ChildLaunched(ProcIncarnation proc, long pid, Optional<ChildProcess> process)

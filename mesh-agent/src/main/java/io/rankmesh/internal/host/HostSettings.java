@@ -29,6 +29,8 @@ import java.util.Optional;
  * @param concurrentStarts maximum number of JVM procs that start at the same time
  * @param sharedArchive class data archive of JVM procs
  * @param ports the rendezvous ports of programs
+ * @param concurrentPreparations maximum number of ranks of services that are prepared at the same
+ *     time
  */
 public record HostSettings(
     Duration exitTimeout,
@@ -41,7 +43,8 @@ public record HostSettings(
     List<String> jvmOptions,
     int concurrentStarts,
     Optional<Path> sharedArchive,
-    PortRange ports) {
+    PortRange ports,
+    int concurrentPreparations) {
   /**
    * Reads {@code mesh.host}.
    *
@@ -61,7 +64,8 @@ public record HostSettings(
         in.texts("jvm.options"),
         concurrentStarts(in.integer("advanced.concurrent-jvm-starts", 0, 10_000)),
         Optional.of(in.text("jvm.shared-archive")).filter(file -> !file.isEmpty()).map(Path::of),
-        PortRange.from(root).orElse(PortRange.DEFAULT));
+        PortRange.from(root).orElse(PortRange.DEFAULT),
+        in.integer("concurrent-preparations", 1, 10_000));
   }
 
   private static int concurrentStarts(int configured) {

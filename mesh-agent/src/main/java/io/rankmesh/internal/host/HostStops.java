@@ -111,6 +111,7 @@ public final class HostStops {
   /** Stops all procs because the host's own process exits, within its {@link ShutdownTimes}. */
   public void shutDown() {
     lifecycle.processExiting();
+    children.services().expectNoRanks();
     if (!table.isEmpty()) {
       String text = "shutting down; waiting for its procs to stop within their grace periods";
       context.getLog().info("host on {}: {}", setup.node(), text);

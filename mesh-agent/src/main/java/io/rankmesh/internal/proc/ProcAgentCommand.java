@@ -28,8 +28,11 @@ public sealed interface ProcAgentCommand extends DeadLetterSuppression {
   /** The next check for actors whose owner has timed out is due. */
   record SelfCheck() implements ProcAgentCommand {}
 
-  /** The backoff after the termination of a service's member is over. */
+  /** The member of a service has been prepared, or the backoff after its termination is over. */
   record StartMember() implements ProcAgentCommand {}
+
+  /** The member of a service has neither started nor terminated for a while. */
+  record MemberSettled() implements ProcAgentCommand {}
 
   /** It is time to log how many exceptions of a service's member were left out of the log. */
   record SummarizeFailures() implements ProcAgentCommand {}

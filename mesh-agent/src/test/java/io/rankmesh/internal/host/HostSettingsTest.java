@@ -54,7 +54,8 @@ class HostSettingsTest {
                     "-Xlog:os+thread=off"),
                 Runtime.getRuntime().availableProcessors(),
                 Optional.empty(),
-                PortRange.DEFAULT));
+                PortRange.DEFAULT,
+                4));
   }
 
   @Test
@@ -77,7 +78,8 @@ class HostSettingsTest {
                 List.of("-Xmx1g"),
                 3,
                 Optional.of(Path.of("/tmp/mesh.jsa")),
-                PortRange.DEFAULT));
+                PortRange.DEFAULT,
+                4));
   }
 
   @ParameterizedTest
@@ -116,7 +118,8 @@ class HostSettingsTest {
             List.of("-Xmx1g"),
             1,
             Optional.empty(),
-            PortRange.DEFAULT);
+            PortRange.DEFAULT,
+            4);
 
     assertThat(
             settings

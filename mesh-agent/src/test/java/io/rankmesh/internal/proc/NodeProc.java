@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 
 /** A proc on a {@link TestNode}. */
 final class NodeProc {
@@ -64,6 +65,10 @@ final class NodeProc {
 
   /** Creates the proc of a service's rank 0. */
   NodeProc(TestNode node, ServiceSpec<?> service) {
+    this(node, service, state -> {});
+  }
+
+  NodeProc(TestNode node, ServiceSpec<?> service, Consumer<MemberSetup.State> host) {
     this(
         node,
         service.id().proc(0).toString(),
@@ -71,7 +76,7 @@ final class NodeProc {
         1,
         false,
         false,
-        Optional.of(service));
+        Optional.of(new MemberSetup<>(service, host)));
   }
 
   private NodeProc(
@@ -81,7 +86,7 @@ final class NodeProc {
       long number,
       boolean isSole,
       boolean isPlannedRestart,
-      Optional<ServiceSpec<?>> service) {
+      Optional<MemberSetup<?>> service) {
     this.node = node;
     this.id = ProcId.parse(id);
     this.incarnation = new Incarnation(number, node.uid());

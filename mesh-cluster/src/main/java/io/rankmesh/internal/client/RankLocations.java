@@ -1,6 +1,7 @@
 package io.rankmesh.internal.client;
 
 import io.rankmesh.actor.FailureCause.ProcLost;
+import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -101,6 +102,12 @@ public record RankLocations(CachedWorld world) implements Directory {
     ProcInfo proc = rank.live().get();
     if (!(proc.health() instanceof ProcHealth.Alive)) {
       return "its proc " + proc.health();
+    }
+    if (proc.isLoading()) {
+      return "its member on " + proc.node() + " is loading";
+    }
+    if (Environment.Service.LABEL.matches(world.summary().labels()) && proc.failure().isPresent()) {
+      return proc.failure().get();
     }
     return "its member on "
         + proc.node()

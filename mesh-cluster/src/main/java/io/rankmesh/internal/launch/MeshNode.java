@@ -1,6 +1,7 @@
 package io.rankmesh.internal.launch;
 
 import akka.Done;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -46,8 +47,11 @@ import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.WorldId;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -67,6 +71,13 @@ public final class MeshNode implements Extension {
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
   private final CompletableFuture<Done> admitted = new CompletableFuture<>();
   private final Optional<ActorRef<HostMessage>> host;
+  private final CompletableFuture<Done> hostStopped = new CompletableFuture<>();
+  private final PreparedLeave leave;
+
+  /** For each declared service, completes when it no longer keeps this node from becoming ready. */
+  private final Map<WorldId, CompletableFuture<Done>> services = new HashMap<>();
+
+  private boolean hasBeenReady;
 
   private MeshNode(ActorSystem<?> system) {
     UnsupportedSettings.check(system.settings().config());
@@ -88,6 +99,7 @@ public final class MeshNode implements Extension {
     Behavior<SystemMessage> whenElected =
         controlPlaneNode.map(ControlPlaneNode::whenElected).orElseGet(Behaviors::empty);
     this.controlPlane = ControlPlaneNode.find(system, whenElected);
+    this.leave = new PreparedLeave(system, controlPlane, hostStopped);
     DowningCheck.warn(system);
     if (!self.hasRole(MeshRoles.PROC)) { // a proc's host has already logged these warnings
       UnknownSettings.warn(system);
@@ -260,8 +272,27 @@ public final class MeshNode implements Extension {
   }
 
   /** Lets this node run ranks of a service, if it is a host. */
-  public void declare(ServiceSpec<?> service) {
-    host.ifPresent(agent -> HostAgent.declare(agent, service));
+  public synchronized void declare(ServiceSpec<?> service) {
+    if (host.isPresent() && !services.containsKey(service.id())) {
+      leave.add(service);
+      services.put(service.id(), HostAgent.declare(host.get(), service));
+    }
+  }
+
+  /**
+   * Returns whether this node has been up with all its services ready, and is not shutting down.
+   */
+  public synchronized boolean isReady() {
+    hasBeenReady =
+        hasBeenReady
+            || (isDone(admitted)
+                && isDone(whenCaughtUp())
+                && services.values().stream().allMatch(MeshNode::isDone));
+    return hasBeenReady && CoordinatedShutdown.get(system).getShutdownReason().isEmpty();
+  }
+
+  private static boolean isDone(CompletableFuture<Done> step) {
+    return step.isDone() && !step.isCompletedExceptionally();
   }
 
   private ActorRef<HostMessage> startHost(ActorRef<CodeAgent.Command> codeAgent) {
@@ -290,6 +321,7 @@ public final class MeshNode implements Extension {
    * node stays to store and report the outcome.
    */
   private void onHostStopped(Extent extent) {
+    hostStopped.complete(Done.getInstance());
     if (extent == Extent.HOST || controlPlaneNode.isEmpty()) {
       terminated.complete(Done.getInstance());
     }

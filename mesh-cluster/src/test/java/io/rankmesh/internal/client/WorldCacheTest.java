@@ -106,7 +106,8 @@ class WorldCacheTest {
             Optional.empty(),
             List.of(),
             0,
-            Optional.of("h"));
+            Optional.of("h"),
+            false);
 
     assertThat(list(state(LIVE, hosted)))
         .last()
@@ -130,7 +131,8 @@ class WorldCacheTest {
             next.failure(),
             List.of(),
             0,
-            Optional.empty());
+            Optional.empty(),
+            false);
 
     assertThat(list(state(LIVE, proc(0, 1, ALIVE), planned)))
         .containsExactly(lost(1, new ProcHealth.Restarting()), joined(1));

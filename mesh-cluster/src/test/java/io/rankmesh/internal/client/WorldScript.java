@@ -70,7 +70,8 @@ public final class WorldScript {
               Optional.empty(),
               List.of(),
               isPlanned ? 0 : joined.incarnation().number() - 1,
-              joined.host()));
+              joined.host(),
+              false));
     } else if (event instanceof WorldEvent.ProcLost lost) {
       return end(lost.proc(), lost.health());
     } else if (event instanceof WorldEvent.ProcUnreachable silent) {

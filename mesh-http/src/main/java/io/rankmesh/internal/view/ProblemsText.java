@@ -29,7 +29,7 @@ record ProblemsText(ZoneId zone) {
       return world.problems().hostProblems().orElse("");
     }
     boolean hasRecovered = world.lastStatus().isUp();
-    String outlook = hasRecovered ? "" : outlook(world);
+    String outlook = hasRecovered ? world.problems().hostProblems().orElse("") : outlook(world);
     return of(world.problems(), hasRecovered) + (outlook.isEmpty() ? "" : "\n  " + outlook);
   }
 

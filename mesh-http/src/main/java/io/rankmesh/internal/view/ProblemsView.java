@@ -21,7 +21,8 @@ import java.util.Optional;
  *
  * @param omitted the number of failed ranks that are not listed
  * @param withoutHost the lost ranks whose host is gone, and that will restart on another host
- * @param hostProblems the hosts that do not respond or can't start processes, with the remedies
+ * @param hostProblems the hosts that do not respond, are loading, or can't start or stop ranks,
+ *     with the remedies
  * @param keptUntil when the world is evicted or removed
  */
 public record ProblemsView(
@@ -118,7 +119,11 @@ public record ProblemsView(
     return problems.others().stream()
         .filter(
             cause ->
-                cause instanceof WorldCause.SilentHosts || cause instanceof WorldCause.BrokenHost)
+                cause instanceof WorldCause.SilentHosts
+                    || cause instanceof WorldCause.BrokenHost
+                    || cause instanceof WorldCause.Loading
+                    || cause instanceof WorldCause.CannotStart
+                    || cause instanceof WorldCause.CannotStop)
         .map(Object::toString)
         .reduce((first, second) -> first + "; " + second);
   }

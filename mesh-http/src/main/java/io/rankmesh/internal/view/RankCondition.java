@@ -15,7 +15,7 @@ public enum RankCondition {
   UNREACHABLE("unreachable", "?"),
   /** It is alive, but one of its actors has failed. */
   ACTOR_FAILED("with failed actors", "!"),
-  /** It has not joined, or was stopped on request. */
+  /** It has not joined, its member is loading, or it was stopped on request. */
   PENDING("starting", "▲"),
   ALIVE("alive", "■"),
   /** It ran until its world was stopped. */
@@ -32,8 +32,11 @@ public enum RankCondition {
   }
 
   /** Returns the state of a rank that has joined. */
-  static RankCondition of(ProcInfo proc) {
+  public static RankCondition of(ProcInfo proc) {
     RankCondition state = of(proc.health());
+    if (state == ALIVE && proc.isLoading()) {
+      return PENDING;
+    }
     return (state == ALIVE || state == STOPPED) && proc.failure().isPresent()
         ? ACTOR_FAILED
         : state;

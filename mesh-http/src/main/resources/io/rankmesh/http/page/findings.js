@@ -88,7 +88,8 @@ function sliceName({name}, ranks) {
 
 /** Returns what failed first, whether the world recovers, how ranks exited, and the outliers. */
 export function findings(world, at) {
-  const {causes, omitted} = world.problems;
+  const {causes, omitted, hostProblems} = world.problems;
+  const isDown = ['UNHEALTHY', 'FAILED'].includes(world.status);
   return [
     (world.otherCauses ?? []).map((text) => el('p', {class: 'cause'}, text)),
     causes.map((problem, index) =>
@@ -97,7 +98,7 @@ export function findings(world, at) {
         : el('p', {}, 'Recovered from: ', subject(world, problem), problem.cause),
     ),
     omitted > 0 && el('p', {}, 'And ' + count(omitted, 'more failed rank') + '.'),
-    !world.id && ['UNHEALTHY', 'FAILED'].includes(world.status) && recovery(world, at),
+    !world.id && (isDown || hostProblems) && recovery(world, at),
     outlierList(world),
     world.id && ending(world),
   ];

@@ -35,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** All messages that a HostAgent handles. */
@@ -58,11 +59,11 @@ public sealed interface HostMessage extends ProtocolMessage {
 
   /**
    * Reply to {@link Announce}. The control plane stops each listed proc that is not part of its
-   * desired state. A host sends it again when it declares a service.
+   * desired state. A host sends it again whenever the state of one of its services changes.
    *
    * @param procs the incarnations that have not exited, and blocked members of services
    * @param fault why the host can't start processes; empty if it can
-   * @param services the shape of each service that the host has declared
+   * @param services the state of each service that the host has declared
    * @param awaitsDownedHosts whether hosts that were downed before this mesh first polled the
    *     sender may still run ranks. A new mesh has no record of them.
    */
@@ -70,9 +71,21 @@ public sealed interface HostMessage extends ProtocolMessage {
       HostNode host,
       List<ProcIncarnations> procs,
       Optional<String> fault,
-      Map<WorldId, Shape> services,
+      Map<WorldId, ServiceReport> services,
       boolean awaitsDownedHosts)
       implements ProtocolMessage {}
+
+  /**
+   * Tells a host what to do for its services, in place of any earlier plan. The control plane sends
+   * this message when the plan changes, and after each {@link Announcement}, which makes up for a
+   * loss. There is no reply.
+   *
+   * @param arriving the ranks that are about to start on the host. It prepares these, and discards
+   *     any other unused value.
+   * @param ready the services that no longer keep the host from becoming ready
+   */
+  record ServicePlan(Epoch epoch, Map<WorldId, RankSet> arriving, Set<WorldId> ready)
+      implements HostMessage, OfEpoch {}
 
   /**
    * Notifies a host that the control plane does not use it, for example because another host has

@@ -83,6 +83,13 @@ public sealed interface HostReport extends SystemMessage {
   record Leaving(ClusterNode node, ActorRef<Ack> replyTo) implements HostReport {}
 
   /**
+   * The host's node will soon send {@link Leaving}, but serves until other hosts have prepared its
+   * ranks. The reply is an {@link Ack}, once no rank would gain from a longer wait. The node
+   * repeats this message until then, or until its time is up.
+   */
+  record AboutToLeave(ClusterNode node, ActorRef<Ack> replyTo) implements HostReport {}
+
+  /**
    * Reports how procs have stopped after a StopProcs. The host may send several of these messages;
    * each proc is in one of them. The reply is an {@link Ack}. The host waits for it before it
    * reports that all procs have terminated.

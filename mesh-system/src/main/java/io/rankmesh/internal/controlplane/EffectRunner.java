@@ -96,6 +96,11 @@ public final class EffectRunner {
       spawn(spawn);
     } else if (effect instanceof Effect.FindPort find) {
       this.<FindPortReply>ask(find, reply -> new HostMessage.FindPort(epoch, find.world(), reply));
+    } else if (effect instanceof Effect.PlanServices plan) {
+      setup
+          .transport()
+          .send(
+              host(plan.host()), new HostMessage.ServicePlan(epoch, plan.arriving(), plan.ready()));
     } else if (effect instanceof Effect.RefuseHost refuse) {
       context.getLog().error("{}", refuse.refusal());
       host(refuse.host()).tell(new HostMessage.Refused(epoch, refuse.refusal()));

@@ -120,6 +120,10 @@ public final class Reports {
       return worlds.hosts().leaving(leaving.node())
           ? () -> leaving.replyTo().tell(new Ack())
           : NO_REPLY;
+    } else if (report instanceof HostReport.AboutToLeave leaving) {
+      return worlds.hosts().aboutToLeave(leaving.node())
+          ? () -> leaving.replyTo().tell(new Ack())
+          : NO_REPLY;
     } else if (report instanceof HostReport.ProcsStopped stopped) {
       stopped.each().forEach(worlds::procStopped);
       return () -> stopped.replyTo().tell(new Ack());
@@ -203,11 +207,11 @@ public final class Reports {
   public void onMember(MembershipEvent event) {
     if (event instanceof MembershipEvent.HostJoining joining) {
       worlds.hosts().expect(joining.node());
-      worlds.services().postponeRebalance();
+      worlds.services().moves().postpone();
     } else if (event instanceof MembershipEvent.HostUp up) {
       worlds.hosts().expect(up.node());
       worlds.services().expect(up.node());
-      worlds.services().postponeRebalance();
+      worlds.services().moves().postpone();
       worlds.hosts().hasVersion(up.node(), up.version());
       Duration interval = setup.settings().announceInterval();
       polls.put(up.node(), new PollHost(up));

@@ -35,6 +35,7 @@ public record ProcStop(
     ProcSetup setup,
     ActorLedger ledger,
     ActorLifecycle actors,
+    Optional<ServiceMember<?>> member,
     Handover handover,
     Supervisor supervisor,
     EpochGuard epochs,
@@ -117,9 +118,15 @@ public record ProcStop(
 
   /** Interrupts the actors that are still running, and stops them by force. */
   public void onTimeout(ProcAgentCommand.ProcStopTimeout timeout) {
+    member.ifPresent(ServiceMember::onStopTimeout);
     actors.abortAll(timeout.after());
     timers.startSingleTimer(
         new ProcAgentCommand.ProcAbortTimeout(), setup.settings().abortTimeout());
+  }
+
+  public Behavior<ProcAgentCommand> onAbortTimeout() {
+    member.ifPresent(ServiceMember::onAbortTimeout);
+    return end(0);
   }
 
   public Behavior<ProcAgentCommand> kill() {

@@ -1,9 +1,14 @@
 package io.rankmesh.internal.proc.agent;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.Terminated;
 import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.actor.Status;
+import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.proc.MemberSetup;
+import io.rankmesh.internal.proc.MemberSetup.State;
 import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.addressing.ProcMessaging;
@@ -11,11 +16,15 @@ import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.lifecycle.ActorGuard.Failure;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
+import io.rankmesh.internal.proc.lifecycle.UserCode;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ResourceMessage.RankStatus;
+import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
+import io.rankmesh.topology.ValueMesh.ValueOverlay;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -31,13 +40,26 @@ import org.slf4j.LoggerFactory;
  * <p>A member that throws in a message is replaced at once, and its successor gets the rest of its
  * mailbox. That can't become a loop, because each such restart uses up a message. After any other
  * end, the mailbox goes back to the senders, and the next start follows an exponential backoff.
+ *
+ * <p>It also tells the host the {@link State} of the member.
  */
 public final class ServiceMember<M> {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceMember.class);
   private static final Duration MIN_BACKOFF = Duration.ofMillis(200);
 
-  /** The longest backoff. A member that has run for this long gets the shortest one again. */
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(3);
+
+  /**
+   * A member that runs for this long has started well, and one that takes longer to restart is
+   * loading.
+   */
+  private static final Duration SETTLING_TIME = Duration.ofSeconds(3);
+
+  /**
+   * The number of quick failures in a row after which a member is failing. One slow start that
+   * fails is enough.
+   */
+  private static final int MAX_FAILED_STARTS = 3;
 
   /**
    * How many exceptions of a running member are logged and reported in each {@link #LOG_INTERVAL}.
@@ -46,6 +68,7 @@ public final class ServiceMember<M> {
 
   private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
+  private final MemberSetup<M> member;
   private final ServiceSpec<M> service;
   private final ActorId id;
   private final Timers<ProcAgentCommand> timers;
@@ -54,18 +77,30 @@ public final class ServiceMember<M> {
   private final ActorLifecycle actors;
   private final ProcMessaging messaging;
   private Duration backoff = MIN_BACKOFF;
+  private State state = new State.Loading();
+  private Phase phase = Phase.PREPARING;
+  private int failedStarts;
+  private String lastActivity = "in a child actor";
   private Instant startedAt;
   private long failuresInInterval;
   private Optional<Throwable> lastUnlogged = Optional.empty();
 
+  private enum Phase {
+    PREPARING,
+    STARTING,
+    STARTED,
+    SETTLED
+  }
+
   public ServiceMember(
-      ServiceSpec<M> service,
+      MemberSetup<M> member,
       Timers<ProcAgentCommand> timers,
       ProcSetup setup,
       ActorLedger ledger,
       ActorLifecycle actors,
       ProcMessaging messaging) {
-    this.service = service;
+    this.member = member;
+    this.service = member.service();
     this.id = setup.proc().actor(service.id().name(), 0);
     this.timers = timers;
     this.setup = setup;
@@ -75,8 +110,20 @@ public final class ServiceMember<M> {
     this.startedAt = setup.awakeTime();
   }
 
+  /**
+   * Starts the first member when its value is prepared. Messages wait at their senders until then.
+   */
+  public void startWhenPrepared(ActorRef<ProcAgentCommand> agent) {
+    if (member.prepared().isDone()) {
+      start();
+    } else {
+      Futures.always(member.prepared(), () -> agent.tell(new ProcAgentCommand.StartMember()));
+    }
+  }
+
   /** Starts the member, unless the proc is stopping. */
   public void start() {
+    phase = Phase.STARTING;
     startedAt = setup.awakeTime();
     Shape shape = service.shape();
     actors.startMember(
@@ -90,7 +137,71 @@ public final class ServiceMember<M> {
                     setup.localRank(),
                     setup.incarnation().number(),
                     ports,
-                    runtime)));
+                    runtime),
+                member.prepared().join()));
+  }
+
+  /**
+   * Returns the status of the member with this name while it waits for its preparation, and so has
+   * no actor.
+   */
+  public Optional<RankStatus> statusWhilePreparing(ResourceName name) {
+    if (phase != Phase.PREPARING || !name.value().equals(id.name())) {
+      return Optional.empty();
+    }
+    Status status =
+        member
+            .preparationError()
+            .get()
+            .<Status>map(Status.Failed::new)
+            .orElseGet(Status.Initializing::new);
+    return Optional.of(new RankStatus(ValueOverlay.of(setup.proc().rank().value(), status)));
+  }
+
+  /**
+   * Handles the start of any actor of the proc. A failing member must also settle before it counts
+   * as serving.
+   */
+  public void onBegan(ProcAgentCommand.ActorBegan began) {
+    if (began.actor().equals(id) && actors.find(began.ref()).isPresent()) {
+      phase = Phase.STARTED;
+      timers.startSingleTimer(new ProcAgentCommand.MemberSettled(), SETTLING_TIME);
+      if (state instanceof State.Loading) {
+        report(new State.Serving());
+      }
+    }
+  }
+
+  public void onSettled() {
+    if (phase == Phase.STARTED) {
+      phase = Phase.SETTLED;
+      failedStarts = 0;
+      report(new State.Serving());
+    } else if (state instanceof State.Serving) {
+      report(new State.Loading());
+    }
+  }
+
+  /**
+   * Notes what the member is doing. Call it before the interrupt, which ends the tracking of its
+   * thread.
+   */
+  public void onStopTimeout() {
+    lastActivity = actors.activity(id).orElse(lastActivity);
+  }
+
+  /** Reports a member that has outlasted its interrupt. */
+  public void onAbortTimeout() {
+    if (ledger.running().contains(id)) {
+      report(new State.Stuck(lastActivity));
+    }
+  }
+
+  private void report(State next) {
+    if (!next.equals(state)) {
+      state = next;
+      member.host().accept(next);
+    }
   }
 
   /**
@@ -98,14 +209,14 @@ public final class ServiceMember<M> {
    * does. If it is the member, also starts or schedules its successor.
    */
   public boolean onTerminated(Terminated signal, Predicate<ActorSupervisionEvent> supervise) {
-    Optional<GuardedActor> member = actors.find(signal.getRef()).filter(it -> it.id().equals(id));
-    if (member.isEmpty()) {
+    Optional<GuardedActor> ended = actors.find(signal.getRef()).filter(it -> it.id().equals(id));
+    if (ended.isEmpty()) {
       return actors.onActorTerminated(signal, /* keepsInbox= */ false, supervise);
     }
-    if (messaging.hasReplied(id) || setup.awakeTime().isAfter(startedAt.plus(MAX_BACKOFF))) {
-      backoff = MIN_BACKOFF;
+    Optional<Failure> failure = ended.get().guard().unloggedFailure();
+    if (!ledger.isStopping()) {
+      judgeStart(signal, failure);
     }
-    Optional<Failure> failure = member.get().guard().unloggedFailure();
     boolean isSuppressed =
         failure.isPresent() && signal instanceof ChildFailed failed && !tryLog(failed.getCause());
     boolean restartsNow = failure.equals(Optional.of(Failure.IN_MESSAGE)) && !ledger.isStopping();
@@ -118,6 +229,32 @@ public final class ServiceMember<M> {
       backoff = Collections.min(List.of(backoff.multipliedBy(2), MAX_BACKOFF));
     }
     return continues;
+  }
+
+  /** Decides whether the member that has just terminated counts as a failed start. */
+  private void judgeStart(Terminated signal, Optional<Failure> failure) {
+    boolean hasLasted = setup.awakeTime().isAfter(startedAt.plus(SETTLING_TIME));
+    boolean hasReplied = messaging.hasReplied(id);
+    if (hasReplied || hasLasted) {
+      backoff = MIN_BACKOFF;
+    }
+    boolean hasFailedEarly =
+        phase == Phase.STARTED
+            && !hasReplied
+            && signal instanceof ChildFailed
+            && !failure.equals(Optional.of(Failure.IN_MESSAGE));
+    if (phase != Phase.STARTING && !hasFailedEarly) {
+      failedStarts = 0;
+      report(new State.Serving());
+    } else if (++failedStarts >= MAX_FAILED_STARTS || hasLasted) {
+      report(
+          new State.Failing(
+              signal instanceof ChildFailed failed
+                  ? UserCode.failed(failed.getCause()).error()
+                  : "it has stopped itself while starting"));
+    }
+    phase = Phase.STARTING;
+    timers.startSingleTimer(new ProcAgentCommand.MemberSettled(), SETTLING_TIME);
   }
 
   /**

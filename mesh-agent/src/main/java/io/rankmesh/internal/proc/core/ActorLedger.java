@@ -144,6 +144,14 @@ public final class ActorLedger {
     }
   }
 
+  /**
+   * Lets an exception during the start of an actor count as a failure of that actor, and not of its
+   * spawn.
+   */
+  public void superviseStart(ActorId actor) {
+    runningEntry(actor).hasBegun = true;
+  }
+
   public boolean hasBegun(ActorId actor) {
     return runningEntry(actor).hasBegun;
   }

@@ -222,7 +222,8 @@ public final class ActorLifecycle {
             behavior)
         .isCompletedExceptionally()) {
       ActorId actor = setup.proc().actor(name, 0);
-      onBegan(new ProcAgentCommand.ActorBegan(actor, requireNonNull(children.get(actor)).ref()));
+      timers.cancel(actor);
+      ledger.superviseStart(actor);
     }
   }
 

@@ -38,7 +38,7 @@ public final class UserCode {
   }
 
   /** Describes an exception that terminated an actor, without the wrappers of Akka and the mesh. */
-  static Cause.Failed failed(Throwable failure) {
+  public static Cause.Failed failed(Throwable failure) {
     Throwable cause = failure;
     while ((cause instanceof ActorInitializationException
             || cause instanceof ActorErrors.ActorFailure)

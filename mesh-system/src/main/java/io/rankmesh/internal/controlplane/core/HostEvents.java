@@ -122,6 +122,19 @@ public record HostEvents(
     return drains.leave(node);
   }
 
+  /**
+   * Handles a host that serves until others have prepared its ranks. Returns whether it need not
+   * wait any longer.
+   */
+  public boolean aboutToLeave(ClusterNode node) {
+    if (state.isRemoved(node)) {
+      return true;
+    }
+    state.hosts().leaving(node);
+    state.hosts().on(node).ifPresent(state::hostUnusable);
+    return takeover.isOver() && !state.hosts().on(node).map(services::gainsByWaiting).orElse(false);
+  }
+
   /** Handles a node that the failure detector reports as unreachable. */
   public void unreachable(ClusterNode node, Instant now) {
     state.hosts().unreachable(node, now);

@@ -100,7 +100,7 @@ public final class Worlds {
     this.changes = new ChangeTracker(state);
     this.drains = new Drains(state, launcher, shutdowns);
     this.creation = new WorldAdmission(state);
-    this.services = new Services(state, creation, shutdowns);
+    this.services = new Services(state, creation, shutdowns, launcher);
     this.admission = new Admission(state, changes, drains);
     this.reconciler = new Reconciler(state, launcher, changes, drains, services, evictions);
     this.joining = new Joining(state, routing, shutdowns, evictions);
@@ -289,7 +289,9 @@ public final class Worlds {
     } else if (deadline instanceof Deadline.Declarations) {
       services.deadlineExpired(deadline.world());
     } else if (deadline instanceof Deadline.Rebalance) {
-      services.resumeRebalance();
+      services.moves().resume();
+    } else if (deadline instanceof Deadline.Switches) {
+      services.moves().switchesTimedOut();
     } else if (deadline instanceof Deadline.ProgramsKilled) {
       hosts.hold(deadline.world(), false);
     } else if (deadline.world().equals(WorldId.SYSTEM)) {

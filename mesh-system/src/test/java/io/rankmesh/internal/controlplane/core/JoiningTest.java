@@ -54,7 +54,8 @@ class JoiningTest {
                 Optional.empty(),
                 List.of(),
                 0,
-                Optional.of("p")));
+                Optional.of("p"),
+                false));
   }
 
   @Test

@@ -8,9 +8,6 @@ import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
-import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
-import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.Change.ChangeReply;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
 import io.rankmesh.topology.Shape;
@@ -30,57 +27,14 @@ class ServicesTest {
   private static final Shape SHAPE = Shape.parse("host=3,slot=2");
 
   private final Scene scene = new Scene();
-  private int starts;
-  private boolean awaitsDownedHosts;
+  private final ServiceHosts hosts = new ServiceHosts(scene);
 
   private void declares(String node, Shape shape, ProcIncarnation... running) {
-    HostNode host = Given.poolHost(node);
-    List<ProcIncarnations> procs = ProcIncarnations.of(List.of(running));
-    scene.effectsOf(
-        core -> {
-          core.hosts().reported(host, procs, scene.now);
-          core.services()
-              .announced(
-                  new HostMessage.Announcement(
-                      host, procs, Optional.empty(), Map.of(TRAIN, shape), awaitsDownedHosts));
-        });
+    hosts.declare(node, Map.of(TRAIN, shape), running);
   }
 
   private void join(String version, String... nodes) {
-    for (String node : nodes) {
-      scene.hasVersion(node, version);
-      scene.poolHosts(node);
-    }
-    Stream.of(nodes).forEach(node -> declares(node, SHAPE));
-    hostsObey();
-  }
-
-  private void leaves(String node) {
-    scene.leaves(node);
-    hostsObey();
-    assertThat(scene.leaves(node)).isTrue();
-    scene.removed(node);
-    hostsObey();
-  }
-
-  /** Starts and stops procs as requested, until no request is left. */
-  private void hostsObey() {
-    while (!scene.effects().isEmpty()) {
-      List<Effect> requests = scene.effects();
-      scene.forgetEffects();
-      for (Effect request : requests) {
-        if (request instanceof Effect.TerminateProcs stop) {
-          stop.procs().stream().forEach(proc -> scene.exits(proc.proc(), proc.incarnation(), 0));
-        } else if (request instanceof Effect.SpawnProcs spawn) {
-          starts += spawn.procs().size();
-          spawn.procs().stream()
-              .forEach(
-                  proc ->
-                      scene.join(
-                          Given.request(proc.proc(), proc.incarnation(), spawn.host().node())));
-        }
-      }
-    }
+    hosts.join(Map.of(TRAIN, SHAPE), version, nodes);
   }
 
   /** Returns the node of each rank. */
@@ -101,7 +55,7 @@ class ServicesTest {
     join("1", "a", "b", "c", "d");
 
     assertThat(layout()).isEqualTo("aabbcc");
-    assertThat(starts).isEqualTo(6);
+    assertThat(hosts.starts).isEqualTo(6);
   }
 
   @Test
@@ -111,7 +65,7 @@ class ServicesTest {
     declares("b", SHAPE);
     waitForDeclarationsEnds();
     declares("c", Shape.parse("host=4"));
-    hostsObey();
+    hosts.obey();
 
     assertThat(layout()).isEqualTo("bbbbbb");
     assertThat(scene.moveTo("a", TRAIN.proc(0))).isInstanceOf(ChangeReply.Refused.class);
@@ -134,12 +88,12 @@ class ServicesTest {
   void ranksShareFewerNodesAndSpreadWhenOneJoins() {
     join("1", "a", "b", "c");
 
-    leaves("a");
+    hosts.leave("a");
     assertThat(layout()).isEqualTo("bcbbcc");
     join("1", "d");
     assertThat(layout()).isEqualTo("ddbbcc");
     scene.drain("b");
-    hostsObey();
+    hosts.obey();
     assertThat(layout()).isIn("dddccc", "ddcdcc");
   }
 
@@ -147,44 +101,44 @@ class ServicesTest {
   void eachRankMovesOnceWhenSeveralHostsJoin() {
     Deadline deadline = new Deadline.Rebalance(WorldId.SYSTEM);
     join("1", "a");
-    starts = 0;
-    scene.effectsOf(core -> core.services().postponeRebalance());
+    hosts.starts = 0;
+    scene.effectsOf(core -> core.services().moves().postpone());
     assertThat(scene.deadlines()).contains(deadline);
     join("1", "b");
     join("1", "c");
-    assertThat(starts).isZero();
+    assertThat(hosts.starts).isZero();
 
     scene.effectsOf(core -> core.deadlineExpired(deadline, scene.now));
-    hostsObey();
+    hosts.obey();
 
     assertThat(layout()).contains("b", "c");
-    assertThat(starts).isEqualTo(4);
+    assertThat(hosts.starts).isEqualTo(4);
   }
 
   @Test
   void anUpdateThatAddsEachNodeFirstMovesEachRankOnce() {
     join("1", "a", "b", "c", "s");
-    starts = 0;
+    hosts.starts = 0;
 
     for (String step : List.of("xa", "yb", "zc")) {
       join("2", step.substring(0, 1));
-      leaves(step.substring(1));
+      hosts.leave(step.substring(1));
     }
 
     assertThat(layout()).isEqualTo("xxyyzz");
-    assertThat(starts).isEqualTo(6);
+    assertThat(hosts.starts).isEqualTo(6);
   }
 
   @Test
   void ranksSpreadOnlyWhenAnUpdateIsOver() {
     join("1", "a", "b", "c");
-    leaves("a");
+    hosts.leave("a");
 
     join("2", "x");
     assertThat(layout()).doesNotContain("x");
-    leaves("b");
+    hosts.leave("b");
     join("2", "y");
-    leaves("c");
+    hosts.leave("c");
     join("2", "z");
 
     assertThat(layout()).isEqualTo("zzxxyy");
@@ -198,7 +152,7 @@ class ServicesTest {
     assertThat(layout()).isEqualTo("aaaaaa");
 
     scene.removed("control");
-    hostsObey();
+    hosts.obey();
 
     assertThat(layout()).isEqualTo("bbbaaa");
   }
@@ -219,7 +173,7 @@ class ServicesTest {
     for (int i = 0; i < 50; i++) {
       scene.exits(TRAIN.proc(0), 1);
       assertThat(scene.wasThreatened()).isFalse();
-      hostsObey();
+      hosts.obey();
     }
 
     assertThat(layout()).isEqualTo("aaaaaa");
@@ -230,10 +184,10 @@ class ServicesTest {
     join("1", "a");
     declares("b", Shape.parse("part=2"));
 
-    leaves("a");
+    hosts.leave("a");
 
     assertThat(layout()).isEqualTo("bb");
-    leaves("b");
+    hosts.leave("b");
     assertThat(scene.snapshots()).isEmpty();
   }
 
@@ -246,7 +200,7 @@ class ServicesTest {
     scene.takeoverTimesOut();
     Stream.of("a", "b", "c").forEach(node -> declares(node, SHAPE));
     assertThat(scene.ended()).isEmpty();
-    hostsObey();
+    hosts.obey();
 
     assertThat(layout()).isEqualTo("aabbcc");
     assertThat(scene.ref(TRAIN)).isEqualTo(before);
@@ -261,11 +215,11 @@ class ServicesTest {
     declares("b", SHAPE, new ProcIncarnation(TRAIN.proc(3), 1));
     scene.join(Given.request(TRAIN.proc(3), 1, "b"));
     assertThat(scene.ended()).containsExactly("b: train[3]");
-    hostsObey();
-    assertThat(starts).isZero();
+    hosts.obey();
+    assertThat(hosts.starts).isZero();
 
     declares("b", SHAPE);
-    hostsObey();
+    hosts.obey();
 
     assertThat(layout()).hasSize(6).contains("a", "b");
   }
@@ -274,12 +228,12 @@ class ServicesTest {
   @DisplayName(
       "SA-29: a new service waits while a host knows of a downed one that may still run it")
   void waitsForDownedHosts() {
-    awaitsDownedHosts = true;
+    hosts.awaitsDownedHosts = true;
     declares("a", SHAPE);
     waitForDeclarationsEnds();
     assertThat(scene.snapshots()).isEmpty();
 
-    awaitsDownedHosts = false;
+    hosts.awaitsDownedHosts = false;
     declares("a", SHAPE);
 
     assertThat(scene.snapshots()).hasSize(1);
@@ -316,13 +270,13 @@ class ServicesTest {
   void onlyLocalProcsRestartAfterTheMargin() {
     join("1", "a", "b", "c");
     scene.create(Given.respawning(EVAL, 1, 1));
-    hostsObey();
+    hosts.obey();
     scene.unreachable("a");
     assertThat(scene.spawned()).isEmpty();
 
     scene.effectsOf(core -> core.hosts().localProcsLost(Given.node("a"), scene.now));
     assertThat(scene.spawned()).containsExactly("b: train[0]", "c: train[1]");
-    hostsObey();
+    hosts.obey();
     scene.removed("a");
 
     assertThat(scene.spawned()).containsExactly("b: eval[0]");

@@ -58,7 +58,8 @@ public final class Causes {
             Stream.of(
                     silentHosts(state.limits(), world).stream(),
                     givenUp(world),
-                    brokenHosts(state, world))
+                    brokenHosts(state, world),
+                    world.members().causes().filter(any -> world.isConverging()))
                 .flatMap(causes -> causes)));
   }
 

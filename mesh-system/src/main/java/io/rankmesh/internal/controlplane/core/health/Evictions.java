@@ -99,10 +99,13 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     boolean isWhole = ranks.count(Running.class) + unknown + completed + stopping == size;
     boolean hasLateRanks =
         ranks.count(Unknown.class) > 0 && world.failures().unreachableSince().findAny().isPresent();
-    if (hasLateRanks || hasLostRanks(world) || unhealthy(world).findAny().isPresent()) {
+    if (hasLateRanks
+        || hasLostRanks(world)
+        || unhealthy(world).findAny().isPresent()
+        || world.members().hasFailures()) {
       return new WorldStatus.Unhealthy(now);
     }
-    return isWhole
+    return isWhole && !world.members().isAnyLoading()
         ? new WorldStatus.Live()
         : world.status().isUp() ? new WorldStatus.Updating() : new WorldStatus.Unhealthy(now);
   }
@@ -203,8 +206,8 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
   }
 
   /**
-   * Returns the unhealthy procs, except those that were asked to stop. A failed member of a service
-   * does not count, because its proc restarts it.
+   * Returns the unhealthy procs, except those that were asked to stop. Past failures of a service's
+   * member do not count, because its proc restarts it.
    */
   private Stream<ProcSupervisionState> unhealthy(WorldState world) {
     Predicate<ProcSlot> isStopping = slot -> slot.state() instanceof Stopping;

@@ -141,10 +141,13 @@ public record Snapshots(MeshState state) {
         proc.address(),
         world.request().map(WorldRequest::procLabels).orElse(Labels.none()).and(proc.labels()),
         slot.state().isStoppedWithWorld() ? new ProcHealth.Stopped() : health,
-        known.flatMap(Causes::failure),
+        world.isService()
+            ? world.members().failure(slot).map(Object::toString)
+            : known.flatMap(Causes::failure),
         failed,
         slot.lostIncarnation(),
-        slot.host().map(HostNode::node).filter(node -> !node.equals(proc.node())));
+        slot.host().map(HostNode::node).filter(node -> !node.equals(proc.node())),
+        world.isConverging() && world.members().isLoading(slot));
   }
 
   /** Describes a rank that has not joined. */

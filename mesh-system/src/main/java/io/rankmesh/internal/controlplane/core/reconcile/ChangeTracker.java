@@ -11,16 +11,19 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
 import io.rankmesh.internal.controlplane.core.state.RankState.Failed;
 import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
 import io.rankmesh.internal.controlplane.core.state.RankState.Running;
+import io.rankmesh.internal.controlplane.core.state.ServiceMembers;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.error.ErrorText;
 import io.rankmesh.internal.protocol.ChangeRecord;
 import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.ServiceReport;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.Change.Progress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -51,7 +54,14 @@ public record ChangeTracker(MeshState state) {
   }
 
   private Duration timeout(WorldState world) {
-    return state.limits().changeTimeout().plus(state.gracePeriod(world));
+    ServiceMembers members = world.members();
+    Duration preparation =
+        members
+            .hosts()
+            .flatMap(host -> members.on(host).flatMap(ServiceReport::leaveTimeout).stream())
+            .max(Comparator.naturalOrder())
+            .orElse(Duration.ZERO);
+    return state.limits().changeTimeout().plus(state.gracePeriod(world)).plus(preparation);
   }
 
   /** Updates the restarts and moves that wait for these ranks, and restarts their timeout. */
@@ -148,6 +158,13 @@ public record ChangeTracker(MeshState state) {
     }
   }
 
+  /** Fails the restarts and moves that wait for a rank. */
+  static void fail(WorldState world, ProcSlot slot, String reason) {
+    world.changes().open().stream()
+        .filter(change -> change.awaited().contains(slot.rank()))
+        .forEach(change -> fail(world, change.record(), reason));
+  }
+
   private static void fail(WorldState world, ChangeRecord change, String reason) {
     world.changes().fail(change::equals, "world " + world.id() + ": " + reason);
   }
@@ -188,6 +205,18 @@ public record ChangeTracker(MeshState state) {
       return slot.proc() + ": waiting for other procs to stop";
     }
     String doing = slot.state() instanceof Running ? "waiting to stop" : slot.state().doing();
-    return slot.proc() + ": " + doing;
+    return slot.proc()
+        + ": "
+        + world
+            .members()
+            .whyStuck(slot)
+            .map(Object::toString)
+            .or(
+                () ->
+                    world
+                        .members()
+                        .awaitedPreparation(slot)
+                        .map(host -> "being prepared on " + host.node()))
+            .orElse(doing);
   }
 }

@@ -126,7 +126,7 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
    */
   private Map<Integer, Target> plan(WorldState world, List<ProcSlot> slots, HostNode from) {
     if (world.isService()) {
-      return Placement.ofServiceDrain(state, world, slots, from);
+      return Placement.onHosts(state, world, new ServicePlacement(state, world).evacuate(slots));
     }
     return world.respawns()
         ? Placement.ofMove(state, world, slots, host -> !host.equals(from))
@@ -163,6 +163,16 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
     } else {
       world.hosts().removeIfEmpty(host);
     }
+  }
+
+  /**
+   * Stops the members of a service for forced drains, which wait for no preparation. {@link
+   * ServiceMoves} handles the other drains.
+   */
+  void stopForcedRanks(WorldState service) {
+    state.hosts().drains().keySet().stream()
+        .filter(this::isForced)
+        .forEach(host -> stopForRestart(service, host));
   }
 
   /** Stops a world's ranks on a host now. They restart as soon as another host has room. */
@@ -236,7 +246,11 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
       return world.hosts().processesOn(host).isEmpty();
     }
     boolean mayLose = isForced(host) && !world.respawns();
-    return !isMoving(world, isForced(host))
+    boolean isMoving =
+        world.isService()
+            ? world.ranks().count(Starting.class) > 0
+            : isMoving(world, isForced(host));
+    return !isMoving
         && world.hosts().processesOn(host).stream()
             .allMatch(slot -> mayLose && slot.state().isActive());
   }

@@ -9,8 +9,6 @@ import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.RankGoal;
 import io.rankmesh.protocol.host.HostNode;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -19,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -36,7 +33,7 @@ import java.util.stream.Stream;
  *       waits, and the world keeps its regular layout.
  * </ol>
  *
- * <p>The ranks of a service never wait for room. They share the hosts that have declared it.
+ * <p>The ranks of a service never wait for room, and {@link ServicePlacement} selects their hosts.
  */
 final class Placement {
   private final MeshState state;
@@ -56,6 +53,9 @@ final class Placement {
 
   /** Chooses a host for each of these ranks. Omits the ranks for which no host has room. */
   static Map<Integer, Target> of(MeshState state, WorldState world, Collection<Integer> ranks) {
+    if (world.isService() && !ranks.isEmpty()) {
+      return onHosts(state, world, new ServicePlacement(state, world).place(ranks));
+    }
     Placement placement = new Placement(state, world);
     ranks.forEach(placement::place);
     return placement.plan;
@@ -66,6 +66,9 @@ final class Placement {
    * room.
    */
   static Map<Integer, Target> ofUnplaced(MeshState state, WorldState world) {
+    if (world.isService()) {
+      return of(state, world, world.ranks().unplaced().boxed().toList());
+    }
     Placement placement = new Placement(state, world);
     Iterator<Integer> ranks = world.ranks().unplaced().iterator();
     boolean hasRoom = true;
@@ -100,83 +103,17 @@ final class Placement {
     return placement.plan;
   }
 
-  /** Chooses other hosts for the ranks of a service that must leave a host. */
-  static Map<Integer, Target> ofServiceDrain(
-      MeshState state, WorldState world, Collection<ProcSlot> slots, HostNode from) {
+  /** Adds the host ranks to a plan whose hosts are already chosen. */
+  static Map<Integer, Target> onHosts(
+      MeshState state, WorldState world, Map<Integer, HostNode> hosts) {
     Placement placement = new Placement(state, world);
-    slots.forEach(slot -> placement.share(slot.rank(), host -> !host.equals(from)));
+    hosts.forEach(placement::add);
     return placement.plan;
-  }
-
-  /**
-   * Returns the moves that relieve the hosts with more ranks of a service than its shape gives
-   * them. As in Cluster Sharding, nothing moves while the hosts differ in version, because a
-   * rolling update is about to move the ranks anyway.
-   */
-  static Map<Integer, Target> ofRebalance(MeshState state, WorldState world) {
-    Placement placement = new Placement(state, world);
-    List<HostNode> hosts = placement.candidates();
-    if (!hosts.isEmpty()
-        && hosts.containsAll(world.hosts().byRank().values())
-        && state.hosts().newestFirst().compare(hosts.get(0), hosts.get(hosts.size() - 1)) == 0) {
-      placement.rebalance();
-    }
-    return placement.plan;
-  }
-
-  private void rebalance() {
-    Map<Integer, Iterator<Integer>> movable = new HashMap<>();
-    while (true) {
-      HostNode from = Collections.max(candidates(), Comparator.comparingInt(this::load));
-      HostNode to = Collections.min(candidates(), sharingOrder());
-      if (load(from) <= world.procsPerHost() || load(from) - load(to) < 2) {
-        return;
-      }
-      int hostRank = hostRankOf(from).orElseThrow();
-      addedLoad.merge(hostRank, -1, Integer::sum);
-      add(movable.computeIfAbsent(hostRank, this::guestsFirst).next(), to);
-    }
-  }
-
-  /**
-   * Returns the ranks of a host, beginning with those that are separated from the other ranks of
-   * their index in the shape's first dimension. Moving these restores the regular layout.
-   */
-  private Iterator<Integer> guestsFirst(int hostRank) {
-    return world.ranks().ranksOn(hostRank).stream()
-        .boxed()
-        .collect(Collectors.groupingBy(rank -> rank / world.procsPerHost()))
-        .values()
-        .stream()
-        .sorted(Comparator.comparingInt(List::size))
-        .flatMap(List::stream)
-        .iterator();
-  }
-
-  /** Places a rank of a service on the best permitted host, even if that host is full. */
-  private boolean share(int rank, Predicate<HostNode> isPermitted) {
-    Optional<HostNode> best = candidates().stream().filter(isPermitted).min(sharingOrder());
-    best.ifPresent(host -> add(rank, host));
-    return best.isPresent();
-  }
-
-  /** Orders the hosts of a service: the newest version, then partly filled, then least loaded. */
-  private Comparator<HostNode> sharingOrder() {
-    return state
-        .hosts()
-        .newestFirst()
-        .thenComparing(host -> load(host) == 0 || load(host) >= world.procsPerHost())
-        .thenComparingInt(this::load);
   }
 
   private boolean place(int rank) {
     int own = world.hosts().nextHostRank(rank);
     Optional<HostNode> host = hostAt(own);
-    if (world.isService()) {
-      Optional<HostNode> kept = host.filter(this::isUsable).filter(any -> isCounted(own, rank));
-      kept.ifPresent(target -> add(rank, own, target));
-      return kept.isPresent() || share(rank, any -> true);
-    }
     if (hasRoom(own, rank) && host.filter(this::mustLeave).isEmpty()) {
       Optional<HostNode> chosen = host.or(this::nextSpare);
       chosen.ifPresent(target -> add(rank, own, target));
@@ -248,10 +185,6 @@ final class Placement {
         || world.goal().of(rank).flatMap(RankGoal::hostRank).equals(here);
   }
 
-  private int load(HostNode host) {
-    return hostRankOf(host).map(this::load).orElse(0);
-  }
-
   private int load(int hostRank) {
     return world.hosts().load(hostRank) + addedLoad.getOrDefault(hostRank, 0);
   }
@@ -278,9 +211,7 @@ final class Placement {
   private List<HostNode> candidates() {
     if (candidates.isEmpty()) {
       HostPool pool = state.hosts();
-      Stream<HostNode> own =
-          (world.isService() ? world.hosts().byRank().values().stream() : world.hosts().withRoom())
-              .filter(this::isUsable);
+      Stream<HostNode> own = world.hosts().withRoom().filter(this::isUsable);
       candidates =
           Optional.of(Stream.concat(own, pool.spareFor(world)).sorted(pool.newestFirst()).toList());
     }

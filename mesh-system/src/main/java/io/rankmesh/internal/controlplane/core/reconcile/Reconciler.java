@@ -52,24 +52,49 @@ public record Reconciler(
     if (areHostsKnown) {
       services.createMissing(now);
     }
+    boolean haveServicesChanged = false;
+    while (reconcileAwake(areHostsKnown, now)) {
+      haveServicesChanged = true;
+      services.moves().advance();
+    }
+    if (haveServicesChanged) {
+      services.sendPlans();
+    }
+    if (areHostsKnown) {
+      drains.shutDownDrainedHosts();
+    }
+  }
+
+  /** Reconciles worlds until none is awake. Returns whether a service was among them. */
+  private boolean reconcileAwake(boolean areHostsKnown, Instant now) {
+    boolean hasServices = false;
     for (Optional<WorldState> next = state.takeAwake();
         next.isPresent();
         next = state.takeAwake()) {
       WorldState world = next.get();
-      if (world.isService() && !areHostsKnown) {
+      if (world.isService()) {
         state.needsHosts(world, true);
-      } else if (world.isConverging()) {
+      }
+      if (world.isService() && areHostsKnown) {
+        hasServices = true;
+        reconcileService(world, now);
+      } else if (!world.isService() && world.isConverging()) {
         reconcile(world, now);
         boolean isDraining = areHostsKnown && drains.evacuate(world);
-        state.needsHosts(world, isDraining || world.lacksHosts() || world.isService());
+        state.needsHosts(world, isDraining || world.lacksHosts());
         evictions.review(world, now);
-        if (world.isService()) {
-          services.review(world, now);
-        }
       }
     }
-    if (areHostsKnown) {
-      drains.shutDownDrainedHosts();
+    return hasServices;
+  }
+
+  private void reconcileService(WorldState world, Instant now) {
+    if (world.isConverging()) {
+      services.moves().cancelFailed(world);
+      drains.stopForcedRanks(world);
+      reconcile(world, now);
+      evictions.review(world, now);
+      services.review(world, now);
     }
   }
 
@@ -254,7 +279,9 @@ public record Reconciler(
     if (isJoint && world.lacksHosts()) {
       return;
     }
-    launcher.stop(world, takeReadyToStop(world));
+    if (!world.isService()) { // ServiceMoves decides when the members of a service stop
+      launcher.stop(world, takeReadyToStop(world));
+    }
     boolean isStopping = world.ranks().count(Stopping.class) > 0;
     if (!world.group().isHeld() && !(isJoint && isStopping)) {
       launcher.start(world, world.ranks().get(queue.readyToStart().take()), now);

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.controlplane.core.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.Environment;
 import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -7,13 +9,13 @@ import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState;
-import io.rankmesh.internal.controlplane.core.state.WorldHosts.Target;
+import io.rankmesh.internal.controlplane.core.state.ServiceMembers;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
-import io.rankmesh.internal.protocol.RankGoal.Cause;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ServiceReport;
 import io.rankmesh.protocol.system.SystemMessage.StopScope;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.Labels;
@@ -28,14 +30,19 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * Derives goals from the services that hosts declare: a world for each service, with its ranks
- * spread over these hosts. The {@link Reconciler} does the rest.
+ * Creates a world for each service that hosts declare, and tells these hosts what to prepare and
+ * when they are ready. {@link ServiceMoves} moves the ranks, and the {@link Reconciler} does the
+ * rest.
  *
  * <p>Declarations are not stored. Each host repeats them whenever it announces itself, so a service
  * also returns in a mesh that has lost its stores.
@@ -44,6 +51,7 @@ public final class Services {
   private final MeshState state;
   private final WorldAdmission admission;
   private final Shutdowns shutdowns;
+  private final ServiceMoves moves;
 
   /** The cluster members with the host role that have not announced themselves. */
   private final Set<ClusterNode> unannounced = new HashSet<>();
@@ -57,12 +65,19 @@ public final class Services {
   /** How long each service without a world has waited for further hosts. */
   private final Map<WorldId, Duration> waited = new HashMap<>();
 
-  private boolean isRebalancePostponed;
+  /** The latest plan that was sent to each host. */
+  private final Map<ClusterNode, Effect.PlanServices> plans = new HashMap<>();
 
-  public Services(MeshState state, WorldAdmission admission, Shutdowns shutdowns) {
+  public Services(
+      MeshState state, WorldAdmission admission, Shutdowns shutdowns, Launcher launcher) {
     this.state = state;
     this.admission = admission;
     this.shutdowns = shutdowns;
+    this.moves = new ServiceMoves(state, launcher);
+  }
+
+  public ServiceMoves moves() {
+    return moves;
   }
 
   /** Notes a host that is up, and will announce itself. */
@@ -80,24 +95,6 @@ public final class Services {
     }
   }
 
-  /**
-   * Restarts the wait for a rebalance, because a host is joining or has come up. A rank that
-   * stopped now could start only when that node has caught up with the store, and might soon move
-   * again.
-   */
-  public void postponeRebalance() {
-    isRebalancePostponed = true;
-    state.emit(
-        new Effect.StartDeadline(
-            new Deadline.Rebalance(WorldId.SYSTEM), state.limits().rebalanceDelay()));
-  }
-
-  /** Handles the expiry of {@link Deadline.Rebalance}. */
-  public void resumeRebalance() {
-    isRebalancePostponed = false;
-    state.hostUsable();
-  }
-
   /** Records the procs that a host runs, and the services that it has declared. */
   public void announced(HostMessage.Announcement announcement) {
     HostNode host = announcement.host();
@@ -113,10 +110,23 @@ public final class Services {
     } else {
       witnesses.remove(host.clusterNode());
     }
-    for (Map.Entry<WorldId, Shape> service : announcement.services().entrySet()) {
-      if (state.hosts().declare(host, service.getKey(), service.getValue())) {
-        state.hostUsable();
-      }
+    if (state.hosts().contains(host)) {
+      announcement.services().forEach((service, report) -> record(host, service, report));
+      Optional.ofNullable(plans.get(host.clusterNode())).ifPresent(state::emit);
+    }
+  }
+
+  private void record(HostNode host, WorldId service, ServiceReport report) {
+    Optional<WorldState> world = state.converging(service).filter(WorldState::isService);
+    List<ProcSlot> slots = world.map(it -> it.hosts().processesOn(host)).orElse(List.of());
+    Function<ProcSlot, List<?>> shown =
+        slot -> List.of(world.get().members().isLoading(slot), world.get().members().failure(slot));
+    Map<ProcSlot, List<?>> before = slots.stream().collect(Collectors.toMap(slot -> slot, shown));
+    if (!state.hosts().declare(host, service, report).equals(Optional.of(report))) {
+      world.ifPresent(it -> it.queue().retryPlacement());
+      slots.stream()
+          .filter(slot -> !shown.apply(slot).equals(before.get(slot)))
+          .forEach(slot -> world.get().unpublished().rank(slot.rank()));
     }
   }
 
@@ -124,6 +134,7 @@ public final class Services {
   public void forget(ClusterNode node) {
     unannounced.remove(node);
     leftovers.remove(node);
+    plans.remove(node);
     witnesses.remove(node);
     state.hostUsable(); // a rebalance may have waited for this node to leave
   }
@@ -140,7 +151,7 @@ public final class Services {
         .forEach(
             (service, hosts) -> {
               if (!exists(service) && !state.isStopping(service)) {
-                create(service, hosts.values(), now);
+                create(service, hosts.values().stream().map(ServiceReport::shape).toList(), now);
               }
             });
   }
@@ -208,24 +219,108 @@ public final class Services {
   }
 
   /**
-   * Spreads the ranks of a service that is otherwise at rest. Stops a service that no longer runs
-   * anywhere and that no host declares.
+   * Publishes what a service waits for. Stops one that no longer runs anywhere, and that no host
+   * declares.
    */
   void review(WorldState world, Instant now) {
-    if (world.ranks().count(RankState.Running.class) == world.shape().size()) {
-      // A leaving node may run this control plane, which could stop ranks and fail to start them.
-      if (!world.goal().isRestarting()
-          && !state.hosts().isAnyNodeLeaving()
-          && !isRebalancePostponed) {
-        Map<Integer, Target> plan = Placement.ofRebalance(state, world);
-        world.goal().outdate(world.ranks().get(RankSet.of(plan.keySet())), Cause.MOVE);
-        plan.forEach(world.hosts()::reserve);
-      }
-    } else if (state.hosts().all().stream().noneMatch(host -> state.hosts().canRun(host, world))
+    world.unpublished().status();
+    if (world.members().hosts().findAny().isEmpty()
         && world.ranks().all().stream().noneMatch(ProcSlot::hasProcess)) {
       shutdowns.stop(
           new StopScope.Worlds(List.of(world.ref())), Optional.empty(), Optional.empty());
       createMissing(now); // other hosts may have declared the name with another shape
     }
+  }
+
+  /** Sends each host of a service its plan, if that has changed. */
+  void sendPlans() {
+    Map<HostNode, Effect.PlanServices> next = new LinkedHashMap<>();
+    state
+        .hosts()
+        .declarations()
+        .values()
+        .forEach(
+            hosts ->
+                hosts
+                    .keySet()
+                    .forEach(
+                        host ->
+                            next.put(
+                                host,
+                                new Effect.PlanServices(host, new HashMap<>(), new HashSet<>()))));
+    for (WorldState world : state.services()) {
+      for (HostNode host : world.members().hosts().toList()) {
+        Effect.PlanServices plan = requireNonNull(next.get(host));
+        RankSet arriving =
+            state.hosts().isGivingUpRanks(host) ? RankSet.none() : arriving(world, host);
+        if (!arriving.isEmpty() && world.members().on(host, ServiceReport::hasPreparation)) {
+          plan.arriving().put(world.id(), arriving);
+        }
+        if (isReady(world, host, arriving)) {
+          plan.ready().add(world.id());
+        }
+      }
+    }
+    next.forEach(
+        (host, plan) -> {
+          if (!plan.equals(plans.put(host.clusterNode(), plan))) {
+            state.emit(plan);
+          }
+        });
+  }
+
+  /** Returns the ranks whose next proc will be on the host, or is starting there. */
+  private static RankSet arriving(WorldState world, HostNode host) {
+    return RankSet.of(
+        world.hosts().rankOf(host).stream()
+            .flatMapToInt(
+                own ->
+                    IntStream.concat(
+                        world.goal().reservedOn(own).stream(),
+                        world.ranks().on(own).stream()
+                            .filter(
+                                slot ->
+                                    !slot.hasProcess()
+                                        || slot.state() instanceof RankState.Starting)
+                            .mapToInt(ProcSlot::rank))));
+  }
+
+  /**
+   * Returns whether a host has started the ranks that are meant for it, as far as that depends on
+   * this host.
+   */
+  private boolean isReady(WorldState world, HostNode host, RankSet arriving) {
+    ServiceMembers members = world.members();
+    ServiceReport report = members.on(host).orElseThrow();
+    if (report.isReady()) {
+      return true;
+    }
+    boolean isUnproven =
+        report.serving().isEmpty()
+            && (!report.failing().isEmpty() || (report.hasPreparation() && !moves.isSettled()));
+    return state.hosts().isUsable(host, world)
+        && !isUnproven
+        && !members.isSuspect(host)
+        && world.ranks().get(arriving).stream().allMatch(slot -> members.whyStuck(slot).isPresent())
+        && world.hosts().processesOn(host).stream().noneMatch(members::isLoading);
+  }
+
+  /** Returns whether a leaving host serves a prepared rank that another host may take. */
+  public boolean gainsByWaiting(HostNode host) {
+    return state.services().stream()
+        .filter(world -> world.members().on(host, ServiceReport::hasPreparation))
+        .anyMatch(
+            world ->
+                world.hosts().processesOn(host).stream()
+                    .anyMatch(
+                        slot ->
+                            world.members().isServing(slot)
+                                && (!unannounced.isEmpty()
+                                    || world
+                                        .members()
+                                        .hosts()
+                                        .anyMatch(
+                                            other ->
+                                                world.members().accepts(other, slot.rank())))));
   }
 }

@@ -24,7 +24,9 @@ import io.rankmesh.topology.WorldId.WorldRef;
 import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** An action that the core has decided on; {@code EffectRunner} runs it. */
@@ -69,6 +71,10 @@ public sealed interface Effect {
 
   /** Asks the host for a free port for the programs of this world. */
   record FindPort(HostNode host, WorldId world) implements HostRequest {}
+
+  /** Tells the host which ranks of services to prepare, and for which services it is ready. */
+  record PlanServices(HostNode host, Map<WorldId, RankSet> arriving, Set<WorldId> ready)
+      implements Effect {}
 
   /** Notifies the host that no world uses it. */
   record RefuseHost(HostNode host, Refusal refusal) implements Effect {}
@@ -172,6 +178,12 @@ public sealed interface Effect {
 
     /** No further host has joined, so services may spread. The world is {@link WorldId#SYSTEM}. */
     record Rebalance(WorldId world) implements Deadline {}
+
+    /**
+     * The end of the wait for moved ranks of services to serve. The world is {@link
+     * WorldId#SYSTEM}.
+     */
+    record Switches(WorldId world) implements Deadline {}
 
     /** The end of the wait for progress of a world's changes or, for {@code system}, of drains. */
     record Stalled(WorldId world) implements Deadline {}

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.topology.Shape;
+import io.rankmesh.protocol.host.ServiceReport;
 import io.rankmesh.topology.WorldId;
 import java.lang.module.ModuleDescriptor.Version;
 import java.time.Instant;
@@ -17,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -43,7 +42,7 @@ public final class HostPool {
   private final Map<HostNode, String> faults = new LinkedHashMap<>();
   private final Map<HostNode, Boolean> drains = new LinkedHashMap<>();
   private final Set<ClusterNode> leaving = new HashSet<>();
-  private final Map<WorldId, Map<HostNode, Shape>> declarations = new TreeMap<>();
+  private final Map<WorldId, Map<HostNode, ServiceReport>> declarations = new TreeMap<>();
   private final NavigableSet<Entry> spare = new TreeSet<>(BY_LOAD);
 
   /** How many of the spare hosts each world uses. */
@@ -104,22 +103,24 @@ public final class HostPool {
         host -> versions.getOrDefault(host.clusterNode(), NO_VERSION), Comparator.reverseOrder());
   }
 
-  /** Records that a host has declared a service. Returns whether that is new. */
-  public boolean declare(HostNode host, WorldId service, Shape shape) {
-    return contains(host)
-        && declarations.computeIfAbsent(service, first -> new LinkedHashMap<>()).put(host, shape)
-            == null;
+  public boolean haveSameVersion(HostNode one, HostNode other) {
+    return newestFirst().compare(one, other) == 0;
   }
 
-  /** Returns the hosts that have declared each service, with the shape that each has declared. */
-  public Map<WorldId, Map<HostNode, Shape>> declarations() {
+  /** Records the state of a service on a registered host, and returns the previous one. */
+  public Optional<ServiceReport> declare(HostNode host, WorldId service, ServiceReport report) {
+    return Optional.ofNullable(
+        declarations.computeIfAbsent(service, first -> new LinkedHashMap<>()).put(host, report));
+  }
+
+  /** Returns the hosts that have declared each service, with the latest report of each. */
+  public Map<WorldId, Map<HostNode, ServiceReport>> declarations() {
     return Collections.unmodifiableMap(declarations);
   }
 
   /** Returns false if the world is a service that the host has not declared with its shape. */
   public boolean canRun(HostNode host, WorldState world) {
-    return !world.isService()
-        || Objects.equals(world.shape(), declarations.getOrDefault(world.id(), Map.of()).get(host));
+    return !world.isService() || world.members().on(host).isPresent();
   }
 
   /** Marks a node as unreachable, whether or not it is a host. */

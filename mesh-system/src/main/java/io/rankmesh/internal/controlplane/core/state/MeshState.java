@@ -270,6 +270,7 @@ public final class MeshState {
    */
   public void removeHost(HostNode host) {
     hostFault(host, Optional.empty());
+
     hosts.remove(host.node());
     hostUsable(); // a service may now rebalance, or have lost its last host
   }
@@ -279,6 +280,16 @@ public final class MeshState {
   /** Returns all worlds, ordered by name. */
   public List<WorldState> worlds() {
     return List.copyOf(worlds.values());
+  }
+
+  /**
+   * Returns the worlds of the declared services, unless they are being stopped, ordered by name.
+   */
+  public List<WorldState> services() {
+    return hosts.declarations().keySet().stream()
+        .flatMap(id -> converging(id).stream())
+        .filter(WorldState::isService)
+        .toList();
   }
 
   public Optional<WorldState> world(WorldId id) {

@@ -60,6 +60,11 @@ public final class WorldGoal {
     return byCause.count(Cause.MOVE) > 0 || !byHostRank.isEmpty();
   }
 
+  /** Returns whether a rank still has a process, and another host is reserved for the next one. */
+  public boolean isMoving(int rank) {
+    return of(rank).flatMap(RankGoal::hostRank).isPresent();
+  }
+
   /** Returns the ranks for which this host rank is reserved. */
   public RankSet reservedOn(int hostRank) {
     return byHostRank.ranks(hostRank);

@@ -85,6 +85,14 @@ public final class WorldHosts {
         .orElse(rank / world.procsPerHost());
   }
 
+  /**
+   * Returns the host for the next incarnation of a rank that has been placed, unless that host is
+   * gone.
+   */
+  public Optional<HostNode> next(int rank) {
+    return at(nextHostRank(rank));
+  }
+
   /** Returns the number of ranks that a host rank has or is about to get. */
   public int load(int hostRank) {
     return world.ranks().countOn(hostRank) + world.goal().countOn(hostRank);

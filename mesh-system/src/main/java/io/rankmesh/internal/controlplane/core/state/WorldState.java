@@ -108,6 +108,10 @@ public final class WorldState {
     return hosts;
   }
 
+  public ServiceMembers members() {
+    return new ServiceMembers(mesh.hosts(), this);
+  }
+
   public RestartBudget budget() {
     return budget;
   }

@@ -1,0 +1,120 @@
+package io.rankmesh.internal.launch;
+
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.AskPattern;
+import akka.cluster.Cluster;
+import akka.cluster.MemberStatus;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.actor.Preparation;
+import io.rankmesh.actor.ServiceSpec;
+import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.downing.ClusterState;
+import io.rankmesh.protocol.ProtocolMessage.Ack;
+import io.rankmesh.protocol.system.HostReport;
+import io.rankmesh.protocol.system.SystemMessage;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delays the shutdown of a node while other nodes prepare the ranks of its services. The wait has a
+ * phase of its own, before all of Akka's, so the application is still running, and the other phases
+ * keep their timeouts.
+ */
+final class PreparedLeave {
+  private static final Logger LOG = LoggerFactory.getLogger(PreparedLeave.class);
+  private static final String PHASE = "mesh-prepare-leave";
+  private static final String ORDER =
+      "akka.coordinated-shutdown.phases.before-service-unbind.depends-on";
+  private static final Duration INTERVAL = Duration.ofMillis(200);
+
+  private final ActorSystem<?> system;
+  private final ActorRef<SystemMessage> controlPlane;
+  private final CompletableFuture<Done> hostStopped;
+  private Duration timeout = Duration.ZERO;
+
+  /**
+   * @param hostStopped completes if the mesh stops this node's host, which then has no ranks to
+   *     wait for
+   */
+  PreparedLeave(
+      ActorSystem<?> system,
+      ActorRef<SystemMessage> controlPlane,
+      CompletableFuture<Done> hostStopped) {
+    this.hostStopped = hostStopped;
+    this.system = system;
+    this.controlPlane = controlPlane;
+  }
+
+  /**
+   * Lets the shutdown wait for a service, if that has a preparation. The longest timeout of all
+   * services applies.
+   *
+   * @throws IllegalArgumentException if the application has removed the phase from the order
+   */
+  synchronized void add(ServiceSpec<?> service) {
+    Duration own = service.preparation().map(Preparation::leaveTimeout).orElse(Duration.ZERO);
+    if (own.compareTo(timeout) <= 0) {
+      return;
+    }
+    if (!system.settings().config().getStringList(ORDER).contains(PHASE)) {
+      throw new IllegalArgumentException(
+          "service %s: a node that leaves could not wait for its preparation; add %s to %s"
+              .formatted(service.id(), PHASE, ORDER));
+    }
+    if (timeout.isZero()) {
+      CoordinatedShutdown.get(system).addTask(PHASE, PHASE, this::await);
+    }
+    timeout = own;
+  }
+
+  private synchronized CompletableFuture<Done> await() {
+    long seconds = timeout.toSeconds();
+    LOG.info(
+        "this node keeps serving for up to {} s, while other nodes prepare its ranks", seconds);
+    CompletableFuture<Done> over = new CompletableFuture<>();
+    poll(over);
+    return Background.onTimeout(
+        over,
+        timeout,
+        () -> {
+          LOG.warn(
+              "other nodes have not prepared all ranks of this one within {} s, so these are down until they have; see the logs of those nodes, or raise the preparation's leaveTimeout",
+              seconds);
+          over.complete(Done.getInstance());
+        });
+  }
+
+  private void poll(CompletableFuture<Done> over) {
+    Cluster cluster = Cluster.get(system);
+    if (over.isDone() || hostStopped.isDone() || !canHandOver(cluster)) {
+      over.complete(Done.getInstance());
+      return;
+    }
+    Background.fromAkka(
+            AskPattern.<SystemMessage, Ack>ask(
+                controlPlane,
+                replyTo ->
+                    new HostReport.AboutToLeave(ClusterState.node(cluster.selfMember()), replyTo),
+                NodeTermination.phaseTimeout(system),
+                system.scheduler()))
+        .thenRun(() -> over.complete(Done.getInstance()));
+    Background.after(INTERVAL).execute(() -> poll(over));
+  }
+
+  /**
+   * Returns whether this node is still a member of a cluster with a control plane. A downed node
+   * must not wait, because the split brain resolver relies on its shutdown.
+   */
+  private static boolean canHandOver(Cluster cluster) {
+    return !cluster.isTerminated()
+        && List.of(MemberStatus.up(), MemberStatus.weaklyUp())
+            .contains(cluster.selfMember().status())
+        && ClusterState.up(cluster.state(), MeshRoles.SYSTEM).findAny().isPresent();
+  }
+}

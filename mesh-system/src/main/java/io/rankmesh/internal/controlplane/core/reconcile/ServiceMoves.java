@@ -1,0 +1,215 @@
+package io.rankmesh.internal.controlplane.core.reconcile;
+
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.ServiceMembers;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.internal.protocol.RankGoal.Cause;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Decides which ranks of services move, and when. A move has three steps:
+ *
+ * <ol>
+ *   <li>A goal reserves the new host, as in any world.
+ *   <li>That host prepares the rank, while the old member serves. The move can still be cancelled.
+ *   <li>The <em>switch</em> stops the old member, and the {@link Reconciler} then starts the new
+ *       one.
+ * </ol>
+ *
+ * <p>An urgent move switches as soon as it is prepared. The others wait until membership has
+ * settled, and switch a few at a time.
+ */
+public final class ServiceMoves {
+  /** How many ranks may switch at a time: two or, as in Cluster Sharding, a tenth of all. */
+  private static final int MIN_SWITCHES = 2;
+
+  private static final int RANKS_PER_SWITCH = 10;
+
+  private final MeshState state;
+  private final Launcher launcher;
+
+  /** The ranks that were stopped for a move and do not serve yet, with their new hosts. */
+  private final Map<ProcId, HostNode> switching = new HashMap<>();
+
+  private boolean isPostponed;
+
+  ServiceMoves(MeshState state, Launcher launcher) {
+    this.state = state;
+    this.launcher = launcher;
+  }
+
+  /**
+   * Restarts the wait for membership to settle, because a host is joining or has come up. A rank
+   * that stopped now could start only when that node has caught up with the store, and might soon
+   * move again.
+   */
+  public void postpone() {
+    isPostponed = true;
+    state.emit(
+        new Effect.StartDeadline(
+            new Deadline.Rebalance(WorldId.SYSTEM), state.limits().rebalanceDelay()));
+  }
+
+  /** Handles the expiry of {@link Deadline.Rebalance}. */
+  public void resume() {
+    isPostponed = false;
+    state.hostUsable();
+  }
+
+  /**
+   * Handles the expiry of {@link Deadline.Switches}: members that never finish loading hold up no
+   * others.
+   */
+  public void switchesTimedOut() {
+    switching.clear();
+    state.hostUsable();
+  }
+
+  /**
+   * Returns whether no node joins or leaves. A leaving one may run this control plane, which could
+   * stop ranks and fail to start them.
+   */
+  boolean isSettled() {
+    return !isPostponed && !state.hosts().isAnyNodeLeaving();
+  }
+
+  /** Cancels the moves whose new host has failed or is gone. Their members keep running. */
+  void cancelFailed(WorldState world) {
+    ServiceMembers members = world.members();
+    for (ProcSlot slot : world.goal().restarting()) {
+      int rank = slot.rank();
+      Optional<HostNode> next = world.hosts().next(rank);
+      if (slot.state().isActive()
+          && world.goal().isMoving(rank)
+          && next.filter(
+                  host ->
+                      members.accepts(host, rank)
+                          && (!members.isAvoided(host) || isUrgent(world, slot)))
+              .isEmpty()) {
+        String why =
+            next.filter(host -> state.hosts().isUsable(host, world))
+                .map(host -> members.cannotStart(host).toString())
+                .orElse("its new host is no longer available");
+        ChangeTracker.fail(world, slot, slot.proc() + " stays where it is, because " + why);
+        world.goal().clear(rank);
+        world.changed();
+      }
+      members.whyStuck(slot).ifPresent(why -> ChangeTracker.fail(world, slot, why.toString()));
+    }
+  }
+
+  /**
+   * Begins the switches that are due, and plans further moves. Call it when all services are
+   * reconciled.
+   */
+  void advance() {
+    List<WorldState> services = state.services();
+    beginSwitches(services);
+    for (WorldState world : services) {
+      List<ProcSlot> slots =
+          world
+              .ranks()
+              .from(0)
+              .filter(
+                  slot ->
+                      slot.state().isActive()
+                          && !world.goal().isOutdated(slot)
+                          && mustLeave(world, slot))
+              .toList();
+      if (!slots.isEmpty()) {
+        plan(world, placement -> placement.evacuate(slots));
+      }
+    }
+    services.forEach(world -> plan(world, ServicePlacement::tryNewHosts));
+    if (isSettled()) {
+      services.forEach(world -> plan(world, ServicePlacement::spread));
+      services.forEach(world -> plan(world, ServicePlacement::level));
+    }
+  }
+
+  private void plan(WorldState world, Function<ServicePlacement, Map<Integer, HostNode>> rule) {
+    Map<Integer, HostNode> moves = rule.apply(new ServicePlacement(state, world));
+    world.goal().outdate(world.ranks().get(RankSet.of(moves.keySet())), Cause.MOVE);
+    Placement.onHosts(state, world, moves).forEach(world.hosts()::reserve);
+  }
+
+  private boolean mustLeave(WorldState world, ProcSlot slot) {
+    return world.members().isFailing(slot)
+        || slot.host().filter(state.hosts()::isGivingUpRanks).isPresent();
+  }
+
+  private boolean isUrgent(WorldState world, ProcSlot slot) {
+    return mustLeave(world, slot)
+        || world.changes().open().stream()
+            .anyMatch(change -> change.awaited().contains(slot.rank()));
+  }
+
+  private void beginSwitches(List<WorldState> services) {
+    switching.keySet().removeIf(this::hasSwitched);
+    int ranks = services.stream().mapToInt(world -> world.shape().size()).sum();
+    int limit = Math.max(MIN_SWITCHES, ranks / RANKS_PER_SWITCH);
+    int before = switching.size();
+    for (WorldState world : services) {
+      List<ProcSlot> due = new ArrayList<>();
+      for (ProcSlot slot : world.ranks().get(world.queue().readyToStop().toSet())) {
+        if (world.members().awaitedPreparation(slot).isPresent()) {
+          continue;
+        }
+        HostNode next = world.hosts().next(slot.rank()).orElseThrow();
+        if (!world.goal().isMoving(slot.rank()) || isUrgent(world, slot)) {
+          due.add(slot);
+        } else if (switching.size() < limit && maySwitch(world, slot, next)) {
+          switching.put(slot.proc(), next);
+          due.add(slot);
+        }
+      }
+      launcher.stop(world, due);
+    }
+    if (switching.size() > before) {
+      state.emit(
+          new Effect.StartDeadline(
+              new Deadline.Switches(WorldId.SYSTEM), state.limits().changeTimeout()));
+    }
+  }
+
+  /**
+   * Returns whether a move that can wait may switch now. A host gets one rank at a time until it
+   * has shown that its members start.
+   */
+  private boolean maySwitch(WorldState world, ProcSlot slot, HostNode next) {
+    boolean isOnTrial =
+        world.members().on(next, report -> report.serving().isEmpty())
+            && (switching.containsValue(next)
+                || world.hosts().processesOn(next).stream().anyMatch(world.members()::isLoading));
+    return isSettled()
+        && !isOnTrial
+        && slot.host().filter(host -> state.hosts().isUsable(host, world)).isPresent();
+  }
+
+  /** Returns whether a switch has succeeded or failed. */
+  private boolean hasSwitched(ProcId proc) {
+    return state
+        .converging(proc.world())
+        .flatMap(
+            world ->
+                world
+                    .slot(proc)
+                    .map(
+                        slot ->
+                            world.members().isServing(slot)
+                                || world.members().failure(slot).isPresent()))
+        .orElse(true);
+  }
+}

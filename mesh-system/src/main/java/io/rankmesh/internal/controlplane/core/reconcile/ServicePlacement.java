@@ -1,0 +1,307 @@
+package io.rankmesh.internal.controlplane.core.reconcile;
+
+import io.rankmesh.internal.controlplane.core.state.HostPool;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.ServiceMembers;
+import io.rankmesh.internal.controlplane.core.state.WorldHosts;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.ServiceReport;
+import io.rankmesh.topology.RankSet;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Selects hosts for the ranks of one service. It changes nothing, and each instance makes one plan.
+ * A moving rank counts toward the load of its new host, so a plan builds on the moves in progress.
+ */
+final class ServicePlacement {
+  private final HostPool pool;
+  private final WorldState world;
+  private final ServiceMembers members;
+  private final List<WorldState> services;
+  private final List<HostNode> hosts;
+  private final Set<HostNode> avoided;
+  private final Map<Integer, HostNode> plan = new LinkedHashMap<>();
+  private final Map<HostNode, Deque<Integer>> movable = new HashMap<>();
+
+  /** The number of ranks on each host: of this service, and of all services. */
+  private final Map<HostNode, Integer> loads = new HashMap<>();
+
+  private final Map<HostNode, Integer> totals = new HashMap<>();
+
+  ServicePlacement(MeshState state, WorldState world) {
+    this.pool = state.hosts();
+    this.world = world;
+    this.members = world.members();
+    this.services = state.services();
+    this.hosts =
+        Stream.concat(world.hosts().byRank().values().stream(), pool.spareFor(world))
+            .filter(host -> pool.isUsable(host, world))
+            .toList();
+    this.avoided = hosts.stream().filter(members::isAvoided).collect(Collectors.toSet());
+    count(world, loads);
+    services.forEach(service -> count(service, totals));
+  }
+
+  private static void count(WorldState service, Map<HostNode, Integer> into) {
+    WorldHosts own = service.hosts();
+    own.byRank().forEach((hostRank, host) -> into.merge(host, own.load(hostRank), Integer::sum));
+    service.goal().restarting().stream()
+        .filter(slot -> service.goal().isMoving(slot.rank()))
+        .forEach(slot -> own.of(slot).ifPresent(host -> into.merge(host, -1, Integer::sum)));
+  }
+
+  /**
+   * Places ranks that must start. Each keeps its host if it can, and takes one on which it has
+   * failed only if it must.
+   */
+  Map<Integer, HostNode> place(Collection<Integer> ranks) {
+    for (int rank : ranks) {
+      Optional<HostNode> own = hostOf(rank);
+      own.filter(host -> members.accepts(host, rank))
+          .or(() -> best(host -> members.accepts(host, rank)))
+          .or(() -> own.filter(hosts::contains))
+          .or(() -> best(any -> true))
+          .ifPresent(host -> assign(rank, host));
+    }
+    return plan;
+  }
+
+  /** Moves ranks off their hosts. Omits those that no other host accepts. */
+  Map<Integer, HostNode> evacuate(Collection<ProcSlot> slots) {
+    for (ProcSlot slot : slots) {
+      int rank = slot.rank();
+      best(host -> members.accepts(host, rank) && !hostOf(rank).equals(Optional.of(host)))
+          .ifPresent(host -> assign(rank, host));
+    }
+    return plan;
+  }
+
+  /**
+   * Prefers the newest version, so that an update moves each rank once. A prepared rank is large
+   * and moves without an outage, so it rather moves again than burden a host that has its share.
+   */
+  private Optional<HostNode> best(Predicate<HostNode> isPermitted) {
+    return hosts.stream()
+        .filter(isPermitted)
+        .min(
+            Comparator.<HostNode, Boolean>comparing(avoided::contains)
+                .thenComparing(
+                    host -> members.on(host, ServiceReport::hasPreparation) && hasItsShare(host))
+                .thenComparing(pool.newestFirst())
+                .thenComparing(fillingOrder()));
+  }
+
+  private boolean hasItsShare(HostNode host) {
+    return load(host) >= world.procsPerHost() && load(host) * hosts.size() >= world.shape().size();
+  }
+
+  /**
+   * Orders hosts: partly filled ones first, then by their ranks of this service, then by those of
+   * all services.
+   */
+  private Comparator<HostNode> fillingOrder() {
+    return Comparator.comparing(
+            (HostNode host) -> load(host) == 0 || load(host) >= world.procsPerHost())
+        .thenComparingInt(this::load)
+        .thenComparingInt(this::total);
+  }
+
+  // New hosts
+
+  /**
+   * Gives ranks to the hosts that are not ready yet, so that a broken release shows before the old
+   * nodes leave. Without a preparation, a move is an outage, so that takes a reason for doubt.
+   */
+  Map<Integer, HostNode> tryNewHosts() {
+    for (HostNode host : hosts) {
+      ServiceReport report = members.on(host).orElseThrow();
+      if (report.isReady()) {
+        continue;
+      }
+      if (members.isSuspect(host)) {
+        retry(host, report.failed().ranks());
+      } else if (load(host) == 0 && (report.hasPreparation() || isVersionSuspect(host))) {
+        predecessor(host).ifPresent(old -> succeed(old, host));
+      }
+    }
+    return plan;
+  }
+
+  private void retry(HostNode host, RankSet failed) {
+    for (int rank : failed.stream().filter(each -> members.accepts(host, each)).toArray()) {
+      Optional<HostNode> from = hostOf(rank).filter(other -> !other.equals(host));
+      if (from.isPresent() && movable(from.get()).remove(rank)) {
+        assign(rank, host);
+      }
+    }
+  }
+
+  private boolean isVersionSuspect(HostNode host) {
+    return hosts.stream()
+        .anyMatch(
+            other ->
+                pool.haveSameVersion(host, other)
+                    && members.isSuspect(other)
+                    && members.on(other, report -> report.serving().isEmpty()));
+  }
+
+  /**
+   * Guesses which host a new one replaces: the youngest of another version, as Kubernetes and Akka
+   * prefer.
+   */
+  private Optional<HostNode> predecessor(HostNode host) {
+    return hosts.stream()
+        .filter(old -> members.on(old, ServiceReport::isReady) && !movable(old).isEmpty())
+        .max(
+            Comparator.comparing((HostNode old) -> !pool.haveSameVersion(old, host))
+                .thenComparingLong(old -> old.incarnation().number()));
+  }
+
+  private void succeed(HostNode old, HostNode host) {
+    int ranks = services.stream().mapToInt(service -> service.shape().size()).sum();
+    long working =
+        pool.all().stream()
+            .filter(
+                other ->
+                    services.stream()
+                        .anyMatch(
+                            service ->
+                                service
+                                    .members()
+                                    .on(
+                                        other,
+                                        report -> report.isReady() && !report.serving().isEmpty())))
+            .count();
+    if (members.on(host, ServiceReport::hasPreparation)
+        && !pool.haveSameVersion(old, host)
+        && total(host) * working < ranks) {
+      move(load(old), old, host);
+    } else if (isVersionSuspect(host)) {
+      move(1, old, host);
+    }
+  }
+
+  // Rebalancing
+
+  /**
+   * Returns the hosts among which ranks may be balanced. As in Cluster Sharding, there are none
+   * while the hosts differ in version, because a rolling update is about to move the ranks anyway.
+   */
+  private List<HostNode> peers() {
+    boolean isUniform =
+        Set.copyOf(hosts).containsAll(world.hosts().byRank().values())
+            && hosts.stream().allMatch(host -> pool.haveSameVersion(host, hosts.get(0)));
+    return isUniform ? hosts.stream().filter(host -> !avoided.contains(host)).toList() : List.of();
+  }
+
+  /** Relieves the hosts that have more ranks of the service than its shape gives them. */
+  Map<Integer, HostNode> spread() {
+    List<HostNode> peers = peers();
+    List<HostNode> donors = new ArrayList<>(peers);
+    while (!donors.isEmpty()) {
+      HostNode from =
+          Collections.max(
+              donors, Comparator.comparingInt(this::load).thenComparingInt(this::total));
+      HostNode to = Collections.min(peers, fillingOrder());
+      if (load(from) <= world.procsPerHost() || load(from) - load(to) < 2) {
+        break;
+      }
+      if (!move(1, from, to)) {
+        donors.remove(from);
+      }
+    }
+    return plan;
+  }
+
+  /**
+   * Evens out the ranks of all services. Two hosts only ever exchange their numbers of this
+   * service's ranks, so this never undoes {@link #spread}. Each exchange narrows the gap between
+   * their totals, so it comes to an end.
+   */
+  Map<Integer, HostNode> level() {
+    List<HostNode> peers = peers();
+    for (HostNode from : peers) {
+      peers.stream()
+          .filter(
+              to -> {
+                int surplus = load(from) - load(to);
+                return surplus > 0
+                    && surplus < total(from) - total(to)
+                    && surplus <= movable(from).size();
+              })
+          .min(Comparator.comparingInt(this::total))
+          .ifPresent(to -> move(load(from) - load(to), from, to));
+    }
+    return plan;
+  }
+
+  /** Moves up to this many serving ranks. Returns false if there is none to move. */
+  private boolean move(int count, HostNode from, HostNode to) {
+    List<Integer> ranks =
+        movable(from).stream().filter(rank -> members.accepts(to, rank)).limit(count).toList();
+    for (int rank : ranks) {
+      movable(from).remove(rank);
+      assign(rank, to);
+    }
+    return !ranks.isEmpty();
+  }
+
+  /**
+   * Returns the serving ranks of a host, beginning with those that are separated from the other
+   * ranks of their index in the shape's first dimension. Moving these restores the regular layout.
+   */
+  private Deque<Integer> movable(HostNode host) {
+    return movable.computeIfAbsent(
+        host,
+        first ->
+            world.hosts().processesOn(host).stream()
+                .filter(slot -> members.isServing(slot) && world.goal().of(slot.rank()).isEmpty())
+                .map(ProcSlot::rank)
+                .collect(Collectors.groupingBy(rank -> rank / world.procsPerHost()))
+                .values()
+                .stream()
+                .sorted(Comparator.comparingInt(List::size))
+                .flatMap(List::stream)
+                .collect(Collectors.toCollection(ArrayDeque::new)));
+  }
+
+  private Optional<HostNode> hostOf(int rank) {
+    return world
+        .ranks()
+        .get(rank)
+        .flatMap(ProcSlot::hostRank)
+        .flatMap(any -> world.hosts().next(rank));
+  }
+
+  private void assign(int rank, HostNode to) {
+    for (Map<HostNode, Integer> counts : List.of(loads, totals)) {
+      hostOf(rank).ifPresent(from -> counts.merge(from, -1, Integer::sum));
+      counts.merge(to, 1, Integer::sum);
+    }
+    plan.put(rank, to);
+  }
+
+  private int load(HostNode host) {
+    return loads.getOrDefault(host, 0);
+  }
+
+  private int total(HostNode host) {
+    return totals.getOrDefault(host, 0);
+  }
+}

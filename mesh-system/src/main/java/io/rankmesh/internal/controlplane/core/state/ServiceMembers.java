@@ -1,0 +1,169 @@
+package io.rankmesh.internal.controlplane.core.state;
+
+import io.rankmesh.admin.WorldProblems.WorldCause;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.ServiceReport;
+import io.rankmesh.topology.RankSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * What the hosts have reported about the members of one service. It is empty for any other world.
+ */
+public record ServiceMembers(HostPool pool, WorldState world) {
+  /** Returns the report of a host that has declared the service with its running shape. */
+  public Optional<ServiceReport> on(HostNode host) {
+    return Optional.ofNullable(declarations().get(host))
+        .filter(report -> report.shape().equals(world.shape()));
+  }
+
+  /** Returns whether a host has a report that meets the condition. */
+  public boolean on(HostNode host, Predicate<ServiceReport> condition) {
+    return on(host).filter(condition).isPresent();
+  }
+
+  /** Returns the hosts that have a report, in any order. */
+  public Stream<HostNode> hosts() {
+    return declarations().keySet().stream().filter(host -> on(host).isPresent());
+  }
+
+  private Map<HostNode, ServiceReport> declarations() {
+    return world.isService() ? pool.declarations().getOrDefault(world.id(), Map.of()) : Map.of();
+  }
+
+  // Ranks
+
+  public boolean isServing(ProcSlot slot) {
+    return runs(slot, report -> report.serving().contains(slot.rank()));
+  }
+
+  public boolean isFailing(ProcSlot slot) {
+    return runs(slot, report -> report.failing().contains(slot.rank()));
+  }
+
+  public boolean isLoading(ProcSlot slot) {
+    return runs(slot, any -> true) && !isServing(slot) && !isFailing(slot);
+  }
+
+  private boolean runs(ProcSlot slot, Predicate<ServiceReport> condition) {
+    return slot.state() instanceof RankState.Running
+        && slot.host().flatMap(this::on).filter(condition).isPresent();
+  }
+
+  /** Returns why the member of a rank does not stop, if it is stuck. */
+  public Optional<WorldCause> whyStuck(ProcSlot slot) {
+    return slot.host()
+        .filter(any -> slot.hasProcess())
+        .flatMap(this::on)
+        .map(report -> report.stuck().get(slot.rank()))
+        .map(
+            activity ->
+                new WorldCause.CannotStop(slot.host().orElseThrow().node(), slot.proc(), activity));
+  }
+
+  /** Returns why the member of a rank can't start or stop, if so. */
+  public Optional<WorldCause> failure(ProcSlot slot) {
+    return isFailing(slot) ? slot.host().map(this::cannotStart) : whyStuck(slot);
+  }
+
+  /** Returns the host that has yet to prepare a rank before its move, if any. */
+  public Optional<HostNode> awaitedPreparation(ProcSlot slot) {
+    return slot.state().isActive() && world.goal().isMoving(slot.rank())
+        ? world
+            .hosts()
+            .next(slot.rank())
+            .filter(
+                next ->
+                    on(
+                        next,
+                        report ->
+                            report.hasPreparation() && !report.prepared().contains(slot.rank())))
+        : Optional.empty();
+  }
+
+  public boolean isAnyLoading() {
+    return slots().anyMatch(this::isLoading);
+  }
+
+  public boolean hasFailures() {
+    return slots().anyMatch(slot -> failure(slot).isPresent());
+  }
+
+  private Stream<ProcSlot> slots() {
+    return world.isService() ? world.ranks().from(0) : Stream.empty();
+  }
+
+  // Hosts
+
+  /**
+   * Returns whether a host may get a rank: it is usable, and has not recently failed to start that
+   * rank.
+   */
+  public boolean accepts(HostNode host, int rank) {
+    return pool.isUsable(host, world)
+        && !on(
+            host,
+            report -> report.failed().isBackingOff() && report.failed().ranks().contains(rank));
+  }
+
+  /**
+   * Returns whether a host may itself be the reason why ranks have failed on it. That is not so for
+   * a rank that has also failed on all ready hosts, such as a corrupt partition.
+   */
+  public boolean isSuspect(HostNode host) {
+    return on(host, own -> own.failed().ranks().stream().anyMatch(this::mayStartElsewhere));
+  }
+
+  private boolean mayStartElsewhere(int rank) {
+    return hosts()
+        .anyMatch(
+            other ->
+                on(other, report -> report.isReady() && !report.failed().ranks().contains(rank)));
+  }
+
+  /** Returns whether a host gets only the ranks that have nowhere else to go. */
+  public boolean isAvoided(HostNode host) {
+    return on(host, report -> report.failed().isBackingOff()) && isSuspect(host);
+  }
+
+  /** Describes the failed starts of a host that has reported some. */
+  public WorldCause cannotStart(HostNode host) {
+    ServiceReport.FailedStarts failed = on(host).orElseThrow().failed();
+    return new WorldCause.CannotStart(host.node(), failed.ranks(), failed.error());
+  }
+
+  /** Returns what has failed, and then what is still loading. */
+  public Stream<WorldCause> causes() {
+    return Stream.of(
+            slots().flatMap(slot -> whyStuck(slot).stream()),
+            hosts()
+                .filter(host -> on(host, report -> report.failed().isBackingOff()))
+                .map(this::cannotStart),
+            loading(slot -> slot.host().filter(any -> isLoading(slot)), /* isAhead= */ false),
+            loading(this::awaitedPreparation, /* isAhead= */ true))
+        .flatMap(causes -> causes);
+  }
+
+  private Stream<WorldCause> loading(
+      Function<ProcSlot, Optional<HostNode>> where, boolean isAhead) {
+    Map<String, List<Integer>> byNode = new TreeMap<>();
+    slots()
+        .forEach(
+            slot ->
+                where
+                    .apply(slot)
+                    .ifPresent(
+                        host ->
+                            byNode
+                                .computeIfAbsent(host.node(), first -> new ArrayList<>())
+                                .add(slot.rank())));
+    return byNode.entrySet().stream()
+        .map(node -> new WorldCause.Loading(node.getKey(), RankSet.of(node.getValue()), isAhead));
+  }
+}

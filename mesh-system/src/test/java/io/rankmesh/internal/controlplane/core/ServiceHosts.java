@@ -1,0 +1,202 @@
+package io.rankmesh.internal.controlplane.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.ServiceReport;
+import io.rankmesh.protocol.host.ServiceReport.FailedStarts;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The hosts of services in a {@link Scene}. They obey at once, unless a test makes them slow or
+ * broken.
+ */
+final class ServiceHosts {
+  private final Scene scene;
+  private final Map<String, Map<WorldId, Shape>> declared = new TreeMap<>();
+  private final Map<String, Effect.PlanServices> plans = new HashMap<>();
+  private final Map<String, Set<ProcId>> failed = new HashMap<>();
+  private final Map<ProcId, String> running = new HashMap<>();
+  private final Map<String, Map<WorldId, ServiceReport>> reported = new HashMap<>();
+  private final Map<ProcId, String> blocked = new HashMap<>();
+
+  boolean hasPreparation;
+  boolean awaitsDownedHosts;
+  boolean isBackingOff = true;
+  BiPredicate<String, Integer> isSlow = (node, rank) -> false;
+  BiPredicate<String, Integer> fails = (node, rank) -> false;
+  Set<ProcId> stuck = Set.of();
+  int starts;
+
+  ServiceHosts(Scene scene) {
+    this.scene = scene;
+  }
+
+  void declare(String node, Map<WorldId, Shape> services, ProcIncarnation... leftovers) {
+    declared.put(node, services);
+    reported.put(node, reports(node));
+    HostNode host = Given.poolHost(node);
+    List<ProcIncarnations> procs = ProcIncarnations.of(List.of(leftovers));
+    scene.effectsOf(
+        core -> {
+          core.hosts().reported(host, procs, scene.now);
+          core.services()
+              .announced(
+                  new HostMessage.Announcement(
+                      host, procs, Optional.empty(), reported.get(node), awaitsDownedHosts));
+        });
+  }
+
+  void join(Map<WorldId, Shape> services, String version, String... nodes) {
+    for (String node : nodes) {
+      scene.hasVersion(node, version);
+      scene.poolHosts(node);
+    }
+    Stream.of(nodes).forEach(node -> declare(node, services));
+    obey();
+  }
+
+  /** Returns whether the node may go on with its shutdown. */
+  boolean isAboutToLeave(String node) {
+    scene.effectsOf(core -> core.hosts().aboutToLeave(Given.node(node)));
+    obey();
+    return scene.worlds.hosts().aboutToLeave(Given.node(node));
+  }
+
+  void leave(String node) {
+    scene.leaves(node);
+    obey();
+    assertThat(scene.leaves(node)).isTrue();
+    remove(node);
+  }
+
+  void remove(String node) {
+    declared.remove(node);
+    scene.removed(node);
+    obey();
+  }
+
+  /** Follows all requests and reports the results, until nothing changes. */
+  void obey() {
+    do {
+      List<Effect> requests = scene.effects();
+      scene.forgetEffects();
+      requests.forEach(this::obey);
+      for (String node : declared.keySet()) {
+        if (!reports(node).equals(reported.get(node))) {
+          declare(node, declared.get(node));
+        }
+      }
+      assertThat(starts).as("starts, which must come to an end").isLessThan(1000);
+    } while (!scene.effects().isEmpty());
+  }
+
+  private void obey(Effect request) {
+    if (request instanceof Effect.PlanServices plan) {
+      plans.put(plan.host().node(), plan);
+    } else if (request instanceof Effect.TerminateProcs stop) {
+      stop.procs().stream().forEach(this::stop);
+    } else if (request instanceof Effect.SpawnProcs spawn) {
+      for (ProcIncarnation proc : spawn.procs().stream().toList()) {
+        starts++;
+        running.put(proc.proc(), spawn.host().node());
+        scene.join(Given.request(proc.proc(), proc.incarnation(), spawn.host().node()));
+      }
+    }
+  }
+
+  private void stop(ProcIncarnation proc) {
+    String node = running.remove(proc.proc());
+    if (stuck.contains(proc.proc())) {
+      blocked.put(proc.proc(), node);
+    } else {
+      scene.exits(proc.proc(), proc.incarnation(), 0);
+    }
+  }
+
+  private Map<WorldId, ServiceReport> reports(String node) {
+    return declared.get(node).keySet().stream()
+        .collect(Collectors.toMap(id -> id, id -> report(node, id)));
+  }
+
+  private ServiceReport report(String node, WorldId id) {
+    Shape shape = declared.get(node).get(id);
+    Set<ProcId> failures = failed.computeIfAbsent(node, first -> new HashSet<>());
+    List<Integer> prepared = new ArrayList<>();
+    List<Integer> serving = new ArrayList<>();
+    List<Integer> failing = new ArrayList<>();
+    Map<Integer, String> handlers = new HashMap<>();
+    for (int rank = 0; rank < shape.size(); rank++) {
+      ProcId proc = id.proc(rank);
+      boolean isHere = node.equals(running.get(proc));
+      boolean hasLoaded =
+          (isHere || preparing(node, id).contains(rank)) && !isSlow.test(node, rank);
+      if (node.equals(blocked.get(proc))) {
+        handlers.put(rank, "handling Query");
+      } else if (hasLoaded && fails.test(node, rank)) {
+        failures.add(proc);
+        if (isHere) {
+          failing.add(rank);
+        }
+      } else if (hasLoaded && isHere) {
+        serving.add(rank);
+        failures.remove(proc);
+      } else if (hasLoaded) {
+        prepared.add(rank);
+      }
+    }
+    RankSet ranks =
+        RankSet.of(
+            IntStream.range(0, shape.size()).filter(rank -> failures.contains(id.proc(rank))));
+    return new ServiceReport(
+        shape,
+        Optional.of(Duration.ofMinutes(1)).filter(any -> hasPreparation),
+        isReady(node, id),
+        RankSet.of(prepared),
+        RankSet.of(serving),
+        RankSet.of(failing),
+        ranks.isEmpty() ? FailedStarts.NONE : new FailedStarts(ranks, "disk full", isBackingOff),
+        handlers);
+  }
+
+  RankSet preparing(String node, WorldId service) {
+    return plans.containsKey(node)
+        ? plans.get(node).arriving().getOrDefault(service, RankSet.none())
+        : RankSet.none();
+  }
+
+  boolean isReady(String node, WorldId service) {
+    ServiceReport last = reported.getOrDefault(node, Map.of()).get(service);
+    return (last != null && last.isReady())
+        || (plans.containsKey(node) && plans.get(node).ready().contains(service));
+  }
+
+  /** Returns the node of each rank of all services. */
+  String layout() {
+    return scene.snapshots().stream()
+        .flatMap(world -> world.procs().stream())
+        .map(ProcInfo::node)
+        .collect(Collectors.joining());
+  }
+}

@@ -1,0 +1,254 @@
+package io.rankmesh.internal.controlplane.core;
+
+import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.admin.WorldProblems.WorldCause;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.protocol.system.Change.ChangeReply;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When the ranks of services move, and when their hosts are ready. */
+class ServiceMovesTest {
+  private final Scene scene = new Scene();
+  private final ServiceHosts hosts = new ServiceHosts(scene);
+  private Map<WorldId, Shape> services = Map.of(TRAIN, Shape.parse("part=6"));
+
+  private void join(String version, String... nodes) {
+    hosts.join(services, version, nodes);
+  }
+
+  private void isSlow(String slow) {
+    hosts.isSlow = (node, rank) -> slow.contains(node);
+    hosts.obey();
+  }
+
+  private long ranksOn(String node) {
+    return hosts.layout().chars().filter(each -> each == node.charAt(0)).count();
+  }
+
+  private List<WorldCause> causes() {
+    return scene.snapshot(TRAIN).problems().others();
+  }
+
+  /** Lets b prepare ranks 0 to 2 of a. */
+  private void beginMoves() {
+    hosts.hasPreparation = true;
+    join("1", "a");
+    isSlow("b");
+    join("1", "b");
+    assertThat(hosts.preparing("b", TRAIN)).isEqualTo(RankSet.range(0, 3));
+  }
+
+  @Test
+  @DisplayName("SA-32: a member serves until its new host has prepared its rank")
+  void preparesAndThenMoves() {
+    beginMoves();
+    assertThat(hosts.layout()).isEqualTo("aaaaaa");
+    assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
+    assertThat(causes()).containsExactly(new WorldCause.Loading("b", RankSet.range(0, 3), true));
+    assertThat(hosts.isReady("b", TRAIN)).isFalse();
+
+    isSlow("");
+
+    assertThat(hosts.layout()).isEqualTo("bbbaaa");
+    assertThat(hosts.isReady("b", TRAIN)).isTrue();
+  }
+
+  @Test
+  @DisplayName("SA-32: a failed preparation cancels its move, which is tried again after a backoff")
+  void aFailedPreparationStopsNoMember() {
+    beginMoves();
+    hosts.fails = (node, rank) -> node.equals("b");
+    isSlow("");
+    assertThat(hosts.starts).isEqualTo(6);
+    assertThat(hosts.preparing("b", TRAIN)).isEqualTo(RankSet.none());
+    assertThat(hosts.isReady("b", TRAIN)).isFalse();
+    assertThat(scene.failure(scene.moveTo("b", TRAIN.proc(0)))).contains("train[0]", "disk full");
+
+    hosts.fails = (node, rank) -> false;
+    hosts.isBackingOff = false;
+    hosts.obey();
+
+    assertThat(ranksOn("b")).isEqualTo(3);
+    assertThat(hosts.isReady("b", TRAIN)).isTrue();
+  }
+
+  @Test
+  void theLossOfTheNewHostStopsNoMember() {
+    beginMoves();
+
+    hosts.remove("b");
+
+    assertThat(hosts.starts).isEqualTo(6);
+    assertThat(causes()).isEmpty();
+  }
+
+  @Test
+  void aPreparationOutlivesItsControlPlane() {
+    beginMoves();
+
+    scene.movesControlPlane();
+    scene.takeoverTimesOut();
+    hosts.declare("a", services);
+    hosts.declare("b", services);
+    hosts.obey();
+
+    assertThat(hosts.preparing("b", TRAIN)).isEqualTo(RankSet.range(0, 3));
+    assertThat(hosts.layout()).isEqualTo("aaaaaa");
+  }
+
+  @Test
+  void aLeavingHostWaitsOnlyWhileAnotherOneIsPreparing() {
+    beginMoves();
+
+    assertThat(hosts.isAboutToLeave("a")).isFalse();
+    assertThat(hosts.preparing("b", TRAIN).size()).isEqualTo(6);
+    assertThat(hosts.isAboutToLeave("b")).isTrue();
+    assertThat(hosts.isAboutToLeave("a")).isTrue();
+  }
+
+  @Test
+  void onlyAForcedDrainDoesNotWaitForThePreparations() {
+    beginMoves();
+
+    assertThat(scene.remaining(scene.drain("a"))).contains("train[5]: being prepared on b");
+    scene.forceDrain("a");
+    hosts.obey();
+
+    assertThat(hosts.layout()).isEqualTo("bbbbbb");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"abc", "cba", "bca"})
+  void anUpdateGivesNoHostMoreThanItsShare(String order) {
+    hosts.hasPreparation = true;
+    join("1", "a", "b", "c");
+
+    for (int i = 0; i < 3; i++) {
+      String next = "xyz".substring(i, i + 1);
+      String old = order.substring(i, i + 1);
+      join("2", next);
+      assertThat(ranksOn(next)).isEqualTo(2);
+      assertThat(hosts.isAboutToLeave(old)).isTrue();
+      assertThat(ranksOn(old)).isZero();
+      hosts.leave(old);
+      assertThat(List.of("a", "b", "c", "x", "y", "z")).allMatch(node -> ranksOn(node) <= 2);
+    }
+  }
+
+  @Test
+  @DisplayName("SA-33: a host on which members can't start gets one rank, and gives it back")
+  void aBrokenHostGivesItsRankBack() {
+    join("1", "a");
+    hosts.fails = (node, rank) -> node.equals("b");
+
+    join("1", "b");
+
+    assertThat(hosts.layout()).isEqualTo("aaaaaa");
+    assertThat(hosts.starts).isEqualTo(8);
+    assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
+    assertThat(causes()).singleElement().isInstanceOf(WorldCause.CannotStart.class);
+  }
+
+  @Test
+  @DisplayName("SA-34: without a preparation, a broken release stalls at its second node")
+  void aBrokenReleaseStalls() {
+    join("1", "a", "b", "c");
+    hosts.fails = (node, rank) -> "xy".contains(node);
+    join("2", "x");
+    hosts.leave("c");
+
+    join("2", "y");
+    join("1", "r");
+
+    assertThat(hosts.isReady("y", TRAIN)).isFalse();
+    assertThat(hosts.isReady("r", TRAIN)).isTrue();
+    assertThat(hosts.layout()).matches("[ab]{6}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @DisplayName("SA-34: a rank that fails everywhere makes its world unhealthy, and no host unready")
+  void aCorruptPartitionIsNoHostsFault(boolean hasPreparation) {
+    hosts.hasPreparation = hasPreparation;
+    hosts.fails = (node, rank) -> rank == 1;
+    join("1", "a", "b");
+    join("1", "c");
+
+    assertThat(List.of("a", "b", "c"))
+        .allMatch(node -> hosts.isReady(node, TRAIN) && ranksOn(node) == 2);
+    assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Unhealthy.class);
+    assertThat(scene.cachedWorld().rank(1).proc().orElseThrow().failure().orElseThrow())
+        .contains("disk full");
+  }
+
+  @Test
+  @DisplayName("SA-33: a service is not LIVE while a member is loading")
+  void aLoadingMemberIsVisible() {
+    isSlow("a");
+    join("1", "a");
+    assertThat(scene.status(TRAIN).isUp()).isFalse();
+    assertThat(scene.cachedWorld().toSnapshot().procs()).allMatch(ProcInfo::isLoading);
+    assertThat(hosts.isReady("a", TRAIN)).isFalse();
+
+    isSlow("");
+
+    assertThat(scene.cachedWorld().toSnapshot().procs()).noneMatch(ProcInfo::isLoading);
+    assertThat(hosts.isReady("a", TRAIN)).isTrue();
+  }
+
+  @Test
+  void fewRanksAreDownAtATimeButEndlessLoadsHoldUpNoOthers() {
+    join("1", "a");
+    isSlow("bc");
+    scene.effectsOf(core -> core.services().moves().postpone());
+    join("1", "b", "c", "d");
+    scene.effectsOf(core -> core.services().moves().resume());
+    hosts.obey();
+    assertThat(hosts.layout()).isEqualTo("bcaaaa");
+
+    scene.effectsOf(core -> core.deadlineExpired(new Deadline.Switches(WorldId.SYSTEM), scene.now));
+    hosts.obey();
+
+    assertThat(hosts.layout()).isEqualTo("bcdaaa");
+  }
+
+  @Test
+  void smallServicesShareAllHosts() {
+    services =
+        IntStream.range(0, 12)
+            .boxed()
+            .collect(Collectors.toMap(i -> new WorldId("feed" + i), i -> Shape.of(1)));
+
+    join("1", "a", "b", "c");
+
+    assertThat(List.of("a", "b", "c")).allMatch(node -> ranksOn(node) == 4);
+  }
+
+  @Test
+  void aStuckMemberFailsItsRestartAndHoldsUpNoOther() {
+    join("1", "a");
+    hosts.stuck = Set.of(TRAIN.proc(0));
+    ChangeReply restart = scene.restart(TRAIN, 0);
+
+    join("1", "b");
+
+    assertThat(scene.failure(restart)).contains("host a", "train[0]", "handling Query");
+    assertThat(hosts.layout()).isEqualTo("abbbaa");
+    assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Unhealthy.class);
+  }
+}
