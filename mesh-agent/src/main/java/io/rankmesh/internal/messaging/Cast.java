@@ -150,7 +150,8 @@ public final class Cast {
       ActorId sender, Optional<ReplyAddress> replyTo, Outgoing.Listener listener) {
     Headers headers = new Headers(Labels.none(), receivers.slice(), replyTo, Optional.empty());
     List<Outgoing> envelopes = new ArrayList<>(receivers.size());
-    for (Target target : receivers.inboxes()) {
+    Receivers.Located located = receivers.locate();
+    for (Target target : located.targets()) {
       int position = envelopes.size();
       envelopes.add(
           position < messages.size()
@@ -162,7 +163,9 @@ public final class Cast {
               : envelopes.get(0).copyFor(target));
     }
     // A waiting message lets go of its object, because the limits on memory count only payloads.
-    return router.outbox().post(receivers, envelopes, this::bodyOn, onOtherNode);
+    return router
+        .outbox()
+        .post(receivers, located.locations(), envelopes, this::bodyOn, onOtherNode);
   }
 
   private Optional<MessageBody> bodyOn(int position, String node) {

@@ -86,10 +86,15 @@ public final class Outbox {
    * @param later the bodies of those that have waited
    * @return the receipts, by position
    */
-  List<Receipt> post(Receivers receivers, List<Outgoing> messages, Bodies atOnce, Bodies later) {
+  List<Receipt> post(
+      Receivers receivers,
+      List<Location> locations,
+      List<Outgoing> messages,
+      Bodies atOnce,
+      Bodies later) {
     long now = AwakeClock.nanos();
     Batch batch = new Batch();
-    List<Location> locations = receivers.locate();
+
     List<Receipt> receipts = new ArrayList<>(messages.size());
     for (int position = 0; position < messages.size(); position++) {
       Outgoing message = messages.get(position);

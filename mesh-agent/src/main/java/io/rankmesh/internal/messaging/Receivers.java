@@ -31,7 +31,7 @@ public record Receivers(
    * The locations in one version of the directory. A stream of casts would spend half its time on
    * finding them.
    */
-  record Located(Optional<?> version, List<Location> locations) {}
+  record Located(Optional<?> version, List<Location> locations, List<Target> targets) {}
 
   private Receivers(Directory directory, Optional<Slice> slice, int[] ranks, List<Target> inboxes) {
     this(directory, slice, ranks, inboxes, new AtomicReference<>());
@@ -71,21 +71,30 @@ public record Receivers(
     return slice.isPresent() ? slice.get().rankOf(rank) : Arrays.binarySearch(ranks, rank);
   }
 
-  /** Returns the location of the actor at each position. */
-  List<Location> locate() {
+  /** Returns the location and the target of the actor at each position. */
+  Located locate() {
     Optional<?> version = directory.version();
     Located last = cache.get();
     if (last != null && last.version().equals(version)) {
-      return last.locations();
+      return last;
     }
     List<Location> locations = new ArrayList<>(size());
-    inboxes.forEach(inbox -> locations.add(directory.locate(inbox.port().owner())));
+    List<Target> targets = new ArrayList<>(size());
+    for (Target inbox : inboxes) {
+      Location location = directory.locate(inbox.port().owner());
+      locations.add(location);
+      targets.add(
+          location instanceof Location.Running proc
+              ? new Target(inbox.port(), proc.incarnation(), inbox.lane())
+              : inbox);
+    }
+    Located located = new Located(version, locations, targets);
     if (version.isPresent() && locations.stream().noneMatch(Location::mayComeBack)) {
       Map<Location, Location> shared = new HashMap<>();
       locations.replaceAll(each -> shared.computeIfAbsent(each, first -> first));
-      cache.set(new Located(version, locations));
+      cache.set(located);
     }
-    return locations;
+    return located;
   }
 
   /** Returns the node on which the actor at a position runs now. */
