@@ -221,15 +221,14 @@ public final class Gather<R, T> implements WorldWatch.Listener {
 
   /**
    * Gives the control plane time to report the loss of a proc, which would explain a failure
-   * better. An agent fails only with its proc. For any other actor, it is enough to catch up with
-   * the control plane.
+   * better. Unless that loss is certain to come, it is enough to catch up with the control plane.
    */
   private void awaitCauses() {
     isAwaitingCauses = true;
     CompletableFuture<Done> overdue = new CompletableFuture<>();
     schedule(timing.lateReports().multipliedBy(2), () -> overdue.complete(Done.getInstance()));
     CompletableFuture<?> wait =
-        state.isToAgents() ? overdue : CompletableFuture.anyOf(overdue, world.watch().sync());
+        state.expectsLoss() ? overdue : CompletableFuture.anyOf(overdue, world.watch().sync());
     Futures.always(wait, () -> enqueue(this::onCausesOverdue));
   }
 
@@ -240,6 +239,9 @@ public final class Gather<R, T> implements WorldWatch.Listener {
 
   @Override
   public void onChange(WorldDiff change) {
+    if (!change.ends().isEmpty()) {
+      enqueue(() -> state.explainLosses(change.after()));
+    }
     change.ends().forEach(end -> enqueue(() -> checkProc(end.proc())));
     change.after().end().ifPresent(this::onTerminated);
   }

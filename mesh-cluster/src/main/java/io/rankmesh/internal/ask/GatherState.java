@@ -108,6 +108,23 @@ final class GatherState<R> {
     return !heldBack.isEmpty();
   }
 
+  /** Returns whether a held-back failure shows that a whole proc is ending. */
+  boolean expectsLoss() {
+    return isToAgents()
+        || heldBack.stream()
+            .anyMatch(
+                failure ->
+                    failure.cause() instanceof FailureCause.NoSuchName missing
+                        && missing.name().actor().isEmpty());
+  }
+
+  /** Explains the held-back failures whose procs are now known to have ended. */
+  void explainLosses(CachedWorld world) {
+    heldBack.stream()
+        .filter(failure -> world.rank(failure.rank()).loss().isPresent())
+        .forEach(failure -> explain(failure, world));
+  }
+
   /** Stops waiting for the causes of the held-back failures. */
   void releaseHeldBack(CachedWorld world) {
     heldBack.forEach(failure -> explain(failure, world));

@@ -11,6 +11,7 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.Gathered;
 import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureCause.MemberUnavailable;
+import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.Events;
@@ -298,6 +299,19 @@ class GatherTest {
 
     passTimeUntilSettled();
     assertThatThrownBy(() -> Waiting.get(settled)).hasStackTraceContaining(defect.text());
+  }
+
+  @Test
+  void aRequestToAnEndingProcFailsWithItsExit() {
+    lateReports = HOUR;
+    Directory ending = member -> new Location.Gone(new NoSuchName(member.owner()));
+    ask(Receivers.of(ending, rank(0).world(), "echo", IntStream.of(0, 1)), HOUR);
+    Waiting.get(world.watch().sync());
+
+    lose(0);
+    lose(1);
+
+    assertThat(failures()).hasSize(2).allMatch(text -> text.contains("killed by signal 9"));
   }
 
   private void gather() {
