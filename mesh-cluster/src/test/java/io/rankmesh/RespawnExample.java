@@ -20,7 +20,7 @@ final class RespawnExample {
         Ownership.restartOnFailure()
             .withFailureListener(failure -> log.add("lost " + failure.rank()))
             .withReplacementListener(replacement -> log.add("back " + replacement.rank()));
-    IntFunction<Counter.Params> restored = rank -> new Counter.Params(saved.get(rank));
+    IntFunction<Counter.Params> restored = rank -> new Counter.Params(saved.getOrDefault(rank, 0L));
     ActorMesh<Message> counters =
         world.spawn("counter", Counter.TYPE, new Counter.Params(0), ownership, restored).join();
     return counters;

@@ -51,12 +51,14 @@ class ReferenceConfigTest {
   }
 
   @Test
-  @DisplayName("the mesh's jars add settings only under their own names and types")
+  @DisplayName(
+      "the mesh's jars add settings only under their own names and types, and to two lists")
   void addOnlyTheirOwnNames() {
     assertThat(settings(ofMesh.stream()).keySet())
         .isNotEmpty()
         .filteredOn(path -> ConfigUtil.splitPath(path).stream().noneMatch(this::isOwnName))
-        .containsExactly(EXTENSIONS);
+        .containsExactly(
+            EXTENSIONS, "akka.coordinated-shutdown.phases.before-service-unbind.depends-on");
   }
 
   @ParameterizedTest

@@ -16,13 +16,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The gauges of a snapshot. */
 class SnapshotGaugesTest {
-  @Test
-  @DisplayName("a rank with a failed actor is not counted as alive")
-  void countsFailedActorsSeparately() {
+  @ParameterizedTest
+  @CsvSource({"ACTOR_FAILED, false", "PENDING, true"})
+  @DisplayName("a rank with a failed or loading actor is not counted as alive")
+  void countsThemSeparately(String state, boolean isLoading) {
     WorldId train = new WorldId("train");
     ProcInfo proc =
         new ProcInfo(
@@ -33,8 +35,11 @@ class SnapshotGaugesTest {
             new ProcAddress("a"),
             Labels.none(),
             new ProcHealth.Alive(),
-            Optional.of("actor train[0].a[0] failed"),
-            List.of());
+            Optional.of("actor train[0].a[0] failed").filter(any -> !isLoading),
+            List.of(),
+            0,
+            Optional.empty(),
+            isLoading);
     WorldSnapshot world =
         new WorldSnapshot(
             train,
@@ -49,6 +54,6 @@ class SnapshotGaugesTest {
             SnapshotGauges.of(
                 new SystemSnapshot(List.of(world), List.of(), "run", 1), Instant.EPOCH))
         .containsEntry(Metric.WORLD_RANKS.with("world", "train", "state", "ALIVE"), 0.0)
-        .containsEntry(Metric.WORLD_RANKS.with("world", "train", "state", "ACTOR_FAILED"), 1.0);
+        .containsEntry(Metric.WORLD_RANKS.with("world", "train", "state", state), 1.0);
   }
 }

@@ -293,7 +293,7 @@ public record WorldProblems(
     record CannotStart(String node, RankSet ranks, String error) implements WorldCause {
       @Override
       public String toString() {
-        return "host %s could not start ranks [%s], and will try again: %s; see the log of that node"
+        return "host %s could not start ranks [%s]: %s; see the log of that node, and restart it when the cause is fixed"
             .formatted(RankFailure.address(node), ranks, error);
       }
     }

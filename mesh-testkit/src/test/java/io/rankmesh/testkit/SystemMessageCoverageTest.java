@@ -78,6 +78,7 @@ class SystemMessageCoverageTest {
             new ProcAddress("akka://mesh/h"),
             List.of(7),
             anyone()),
+        new HostReport.AboutToLeave(new ClusterNode("h", 1), anyone()),
         new HostReport.Leaving(new ClusterNode("h", 1), anyone()),
         new HostReport.ProcLoading(PROC, 1, "loads"),
         new HostReport.ProcResponsiveness(PROC, 1, true),

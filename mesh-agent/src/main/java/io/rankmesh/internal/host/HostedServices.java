@@ -22,6 +22,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -31,7 +33,10 @@ import java.util.stream.Collectors;
  * plane has planned for it, and reports the state of its members. Runs in the host's agent.
  */
 public final class HostedServices {
-  /** How long a report waits for further changes. */
+  /**
+   * How long a report waits for further changes. It waits 1 ms longer for each ten ranks, because
+   * it lists them all.
+   */
   private static final Duration REPORT_DELAY = Duration.ofMillis(20);
 
   private final ActorRef<HostAgentCommand> agent;
@@ -114,7 +119,8 @@ public final class HostedServices {
   private void reportSoon() {
     HostAgentCommand due = new HostAgentCommand.ReportServices();
     if (!timers.isTimerActive(due)) {
-      timers.startSingleTimer(due, REPORT_DELAY);
+      int ranks = services.values().stream().mapToInt(service -> service.spec.shape().size()).sum();
+      timers.startSingleTimer(due, REPORT_DELAY.plusMillis(ranks / 10));
     }
   }
 
@@ -138,13 +144,14 @@ public final class HostedServices {
       this.ready = ready;
     }
 
-    void expect(RankSet arriving) {
+    void expect(RankSet ranks) {
+      Set<Integer> arriving = new TreeSet<>(ranks.stream().boxed().toList());
       ahead.keySet().stream()
           .filter(rank -> !arriving.contains(rank))
           .toList()
           .forEach(this::discard);
       if (spec.preparation().isPresent()) {
-        RankSet here = ranksIn(State.class);
+        Set<Integer> here = ranksIn(State.class);
         arriving.stream()
             .filter(rank -> !here.contains(rank) && !failures.isBackingOff(rank, setup.now()))
             .forEach(rank -> ahead.computeIfAbsent(rank, this::prepare));
@@ -168,14 +175,9 @@ public final class HostedServices {
       int rank = proc.rank().value();
       Optional<String> error = Optional.ofNullable(ahead.get(rank)).flatMap(Task::error);
       if (error.isPresent()) {
-        failures.failed(rank, error.get(), setup.now());
+        failures.failed(rank, error.get(), /* isDown= */ false, setup.now());
         discard(rank);
       }
-      used.forEach(
-          (member, task) ->
-              task.error()
-                  .filter(why -> member.proc().equals(proc))
-                  .ifPresent(why -> change(member, new State.Failing(why))));
       reportSoon();
     }
 
@@ -197,7 +199,7 @@ public final class HostedServices {
       State before = members.replace(proc, state);
       if (state instanceof State.Serving && before instanceof State.Failing) {
         failures.recovered();
-      } else if (state instanceof State.Serving) {
+      } else if (state instanceof State.Serving serving && serving.isSettled()) {
         failures.started(rank(proc));
       }
       reportSoon();
@@ -211,11 +213,13 @@ public final class HostedServices {
     }
 
     ServiceReport report() {
+      used.forEach(
+          (proc, task) -> task.error().ifPresent(why -> members.put(proc, new State.Failing(why))));
       Map<Integer, String> stuck = new HashMap<>();
       members.forEach(
           (proc, state) -> {
             if (state instanceof State.Failing failing) {
-              failures.failed(rank(proc), failing.error(), setup.now());
+              failures.failed(rank(proc), failing.error(), /* isDown= */ true, setup.now());
             } else if (state instanceof State.Stuck blocked) {
               stuck.put(rank(proc), blocked.activity());
             }
@@ -224,21 +228,21 @@ public final class HostedServices {
           spec.shape(),
           spec.preparation().map(Preparation::leaveTimeout),
           ready.isDone(),
-          RankSet.of(
-              ahead.entrySet().stream()
-                  .filter(rank -> rank.getValue().value().isDone())
-                  .mapToInt(Map.Entry::getKey)),
+          ahead.keySet().stream()
+              .filter(rank -> requireNonNull(ahead.get(rank)).value().isDone())
+              .collect(Collectors.toSet()),
           ranksIn(State.Serving.class),
+          members.containsValue(new State.Serving(/* isSettled= */ false)),
           ranksIn(State.Failing.class),
           failures.report(setup.now()),
           stuck);
     }
 
-    private RankSet ranksIn(Class<? extends State> state) {
-      return RankSet.of(
-          members.keySet().stream()
-              .filter(proc -> state.isInstance(members.get(proc)))
-              .mapToInt(HostedServices::rank));
+    private Set<Integer> ranksIn(Class<? extends State> state) {
+      return members.keySet().stream()
+          .filter(proc -> state.isInstance(members.get(proc)))
+          .map(HostedServices::rank)
+          .collect(Collectors.toSet());
     }
   }
 }

@@ -7,14 +7,16 @@ import io.rankmesh.internal.concurrent.Threads;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,10 +36,13 @@ final class Preparations {
   private final ClassLoader loader;
   private final Set<Task> waiting = new LinkedHashSet<>();
 
+  /** The waiting tasks whose ranks are down. */
+  private final Set<Task> urgent = new LinkedHashSet<>();
+
   /** The task of each rank that is running, or whose value has not been closed. */
   private final Map<ProcId, Task> active = new HashMap<>();
 
-  private int running;
+  private final Set<Task> running = new HashSet<>();
 
   /**
    * @param loader the context class loader for the application's code
@@ -58,9 +63,15 @@ final class Preparations {
     return task;
   }
 
-  /** Lets a task pass those of planned moves, because its rank is down. */
+  /**
+   * Lets a task pass those of planned moves, because its rank is down. If those take all places, it
+   * gets an extra one.
+   */
   synchronized void prioritize(Task task) {
     task.isUrgent = true;
+    if (waiting.remove(task)) {
+      enqueue(task);
+    }
   }
 
   /** Cancels a task, or closes its value. Further calls have no effect. */
@@ -68,6 +79,7 @@ final class Preparations {
     if (!task.isReleased) {
       task.isReleased = true;
       waiting.remove(task);
+      urgent.remove(task);
       task.thread.ifPresent(Thread::interrupt);
       task.value.thenAccept(value -> onOwnThread(() -> close(task, value.orElseThrow())));
     }
@@ -87,24 +99,27 @@ final class Preparations {
 
   private synchronized void enqueue(Task task) {
     if (!task.isReleased) {
-      waiting.add(task);
+      (task.isUrgent ? urgent : waiting).add(task);
       startNext();
     }
   }
 
   private synchronized void startNext() {
-    while (running < maxRunning) {
-      Optional<Task> next =
-          waiting.stream()
-              .filter(task -> !active.containsKey(task.rank))
-              .min(Comparator.comparing(task -> !task.isUrgent || task.error.isPresent()));
-      if (next.isEmpty()) {
-        return;
+    startWhile(
+        urgent,
+        () -> running.size() < maxRunning || running.stream().noneMatch(task -> task.isUrgent));
+    startWhile(waiting, () -> running.size() < maxRunning);
+  }
+
+  private void startWhile(Set<Task> queue, BooleanSupplier hasRoom) {
+    Iterator<Task> tasks = queue.iterator();
+    while (tasks.hasNext() && hasRoom.getAsBoolean()) {
+      Task task = tasks.next();
+      if (active.putIfAbsent(task.rank, task) == null) {
+        tasks.remove();
+        running.add(task);
+        onOwnThread(() -> attempt(task));
       }
-      waiting.remove(next.get());
-      active.put(next.get().rank, next.get());
-      running++;
-      onOwnThread(() -> attempt(next.get()));
     }
   }
 
@@ -153,7 +168,7 @@ final class Preparations {
   private synchronized void leave(Task task, Optional<?> value) {
     task.thread = Optional.empty();
     Thread.interrupted();
-    running--;
+    running.remove(task);
     if (value.isPresent()) {
       task.error = Optional.empty();
       task.value.complete(value);

@@ -29,7 +29,10 @@ public record MemberSetup<M>(
   public sealed interface State {
     record Loading() implements State {}
 
-    record Serving() implements State {}
+    /**
+     * @param isSettled false for the first seconds, in which an asynchronous start may still fail
+     */
+    record Serving(boolean isSettled) implements State {}
 
     /** It can't start, or keeps failing right after its start. */
     record Failing(String error) implements State {}

@@ -203,6 +203,7 @@ class HostStopTest extends HostTest {
     assertThat(HostMessage.class.getPermittedSubclasses())
         .containsExactlyInAnyOrder(
             HostMessage.Announce.class,
+            HostMessage.ServicePlan.class,
             HostMessage.Refused.class,
             HostMessage.SpawnProc.class,
             HostMessage.FindPort.class,

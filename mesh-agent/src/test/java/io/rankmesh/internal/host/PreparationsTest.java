@@ -40,7 +40,9 @@ class PreparationsTest {
     running(gate::get);
     preparations.release(start(1, "cancelled", gate::get));
     Task planned = start(2, "planned", gate::get);
-    preparations.prioritize(start(3, "down", gate::get));
+    Task down = start(3, "down", () -> "");
+    preparations.prioritize(down);
+    get(down.value());
 
     gate.complete("");
     get(planned.value());

@@ -17,6 +17,7 @@ import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.actor.Status;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.messaging.Receivers;
+import io.rankmesh.internal.proc.MemberSetup.State;
 import io.rankmesh.internal.proc.TestCaster.Answers;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcMessage.HandOver;
@@ -30,6 +31,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -62,6 +64,7 @@ class ServiceMemberTest {
   private final Receivers member =
       TestCaster.workers(SERVICE, Optional.empty(), Map.of(0, 1L), rank -> node);
   private final CountDownLatch released = new CountDownLatch(1);
+  private final List<State> states = new CopyOnWriteArrayList<>();
   private final AtomicInteger starts = new AtomicInteger();
   private final Logger log = (Logger) LoggerFactory.getLogger("io.rankmesh");
   private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
@@ -308,6 +311,61 @@ class ServiceMemberTest {
     assertThat(warnings()).singleElement().asString().contains("withStopMessage");
   }
 
+  @Test
+  void isFailingAfterRepeatedFailedStartsUntilItHasRecovered() {
+    start(
+        declare(
+            Behaviors.setup(
+                context -> {
+                  if (starts.get() <= 3) {
+                    throw new IllegalStateException("disk full");
+                  }
+                  return worker();
+                })));
+
+    passTimeUntil(State.Serving.class);
+
+    assertThat(states)
+        .hasSize(2)
+        .first()
+        .isInstanceOf(State.Failing.class)
+        .asString()
+        .contains("disk full");
+  }
+
+  @Test
+  void badMessagesDoNotMakeItFailing() {
+    start(declare(worker()));
+
+    cast("bad", "bad", "bad", "bad", 1);
+    handled.expectMessage(1);
+
+    assertThat(states).isNotEmpty().hasOnlyElementsOfType(State.Serving.class);
+  }
+
+  @Test
+  void isStuckIfItIgnoresTheInterrupt() {
+    CompletableFuture<Behavior<Object>> blocked = new CompletableFuture<>();
+    start(declare(Behaviors.setup(context -> blocked.join())));
+
+    proc.agent.tell(MOVE);
+
+    try {
+      passTimeUntil(State.Stuck.class);
+    } finally {
+      blocked.complete(Behaviors.stopped());
+    }
+  }
+
+  private void passTimeUntil(Class<? extends State> state) {
+    Waiting.until(
+        state.getSimpleName(),
+        () -> {
+          pass(Duration.ofMinutes(1));
+          return states.stream().anyMatch(state::isInstance);
+        });
+  }
+
   /** Reports each message and answers questions, except for the texts that it treats specially. */
   private Behavior<Object> worker() {
     return Behaviors.receiveMessage(
@@ -358,7 +416,7 @@ class ServiceMemberTest {
   }
 
   private void start(ServiceSpec<Object> service) {
-    proc = new NodeProc(node, service);
+    proc = new NodeProc(node, service, states::add);
     proc.clock = () -> now;
     proc.join();
     Waiting.until("the start", () -> starts.get() == 1);

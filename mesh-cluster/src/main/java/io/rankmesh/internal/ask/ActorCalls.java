@@ -201,6 +201,10 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
 
   private Status status(ActorId actor, Reply<RankStatus> reply) {
     if (reply instanceof Reply.Failure<RankStatus> failure) {
+      boolean isNew = world.watch().state().rank(failure.rank()).proc().isEmpty();
+      if ((isNew || failure.cause().isPlanned()) && world.directory().locate(actor).mayComeBack()) {
+        return new Status.Initializing();
+      }
       return failure.cause() instanceof FailureCause.NoReply
           ? new Status.Timeout(world.settings().inspectTimeout())
           : new Status.Failed(failure.message());

@@ -75,7 +75,9 @@ public record RankView(
         proc.proc(),
         proc.proc().rank().value(),
         Words.constant(proc.health()),
-        cause(proc.health()).or(proc::failure),
+        cause(proc.health())
+            .or(proc::failure)
+            .or(() -> Optional.of("its member is loading").filter(any -> proc.isLoading())),
         stderr(proc.health()),
         Optional.of(proc.pid()),
         Optional.of(proc.node()),

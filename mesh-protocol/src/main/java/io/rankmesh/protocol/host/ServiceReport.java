@@ -1,10 +1,10 @@
 package io.rankmesh.protocol.host;
 
-import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The state of a service on one host. Each announcement of the host repeats all of it, so the
@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param leaveTimeout present if the declaration has a preparation
  * @param isReady whether a {@link HostMessage.ServicePlan} has ever called the host ready
  * @param prepared the ranks whose prepared values wait for their members
+ * @param isSettling whether a serving member has only just started, so that its start may still
+ *     fail
  * @param failing the ranks whose members are on this host, and can't start
  * @param stuck what each member is doing that has not stopped, even after an interrupt
  */
@@ -21,9 +23,10 @@ public record ServiceReport(
     Shape shape,
     Optional<Duration> leaveTimeout,
     boolean isReady,
-    RankSet prepared,
-    RankSet serving,
-    RankSet failing,
+    Set<Integer> prepared,
+    Set<Integer> serving,
+    boolean isSettling,
+    Set<Integer> failing,
     FailedStarts failed,
     Map<Integer, String> stuck) {
 
@@ -31,13 +34,20 @@ public record ServiceReport(
    * The ranks that could not be prepared or started on the host, wherever they are now.
    *
    * @param error the latest error
+   * @param hasCausedOutage whether that error came after the old member had stopped
    * @param isBackingOff whether it is too early to move these ranks to the host again
    */
-  public record FailedStarts(RankSet ranks, String error, boolean isBackingOff) {
-    public static final FailedStarts NONE = new FailedStarts(RankSet.none(), "", false);
+  public record FailedStarts(
+      Set<Integer> ranks, String error, boolean hasCausedOutage, boolean isBackingOff) {
+    public static final FailedStarts NONE = new FailedStarts(Set.of(), "", false, false);
   }
 
   public boolean hasPreparation() {
     return leaveTimeout.isPresent();
+  }
+
+  /** Returns whether the host has shown that it can run members. */
+  public boolean hasSettledMembers() {
+    return !serving.isEmpty() && !isSettling;
   }
 }

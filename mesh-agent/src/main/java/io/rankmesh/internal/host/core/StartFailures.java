@@ -1,7 +1,6 @@
 package io.rankmesh.internal.host.core;
 
 import io.rankmesh.protocol.host.ServiceReport.FailedStarts;
-import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -20,6 +19,7 @@ public final class StartFailures {
 
   private final Set<Integer> ranks = new HashSet<>();
   private String error = "";
+  private boolean hasCausedOutage;
   private Duration backoff = MIN_BACKOFF;
   private Instant retryAt = Instant.MIN;
 
@@ -27,7 +27,8 @@ public final class StartFailures {
    * Records a failure. The first one after a backoff begins the next backoff, which is twice as
    * long.
    */
-  public void failed(int rank, String why, Instant now) {
+  public void failed(int rank, String why, boolean isDown, Instant now) {
+    hasCausedOutage = isDown;
     ranks.add(rank);
     error = why.substring(0, Math.min(why.length(), MAX_ERROR_LENGTH));
     if (!now.isBefore(retryAt)) {
@@ -37,8 +38,8 @@ public final class StartFailures {
   }
 
   /**
-   * Records that a member serves. The backoff keeps its length, because that member may fail right
-   * away.
+   * Records that a member has settled. The backoff keeps its length, because other ranks may still
+   * fail.
    */
   public void started(int rank) {
     ranks.remove(rank);
@@ -58,6 +59,6 @@ public final class StartFailures {
   public FailedStarts report(Instant now) {
     return ranks.isEmpty()
         ? FailedStarts.NONE
-        : new FailedStarts(RankSet.of(ranks), error, now.isBefore(retryAt));
+        : new FailedStarts(Set.copyOf(ranks), error, hasCausedOutage, now.isBefore(retryAt));
   }
 }

@@ -167,7 +167,7 @@ public final class ServiceMember<M> {
       phase = Phase.STARTED;
       timers.startSingleTimer(new ProcAgentCommand.MemberSettled(), SETTLING_TIME);
       if (state instanceof State.Loading) {
-        report(new State.Serving());
+        report(new State.Serving(/* isSettled= */ false));
       }
     }
   }
@@ -176,7 +176,7 @@ public final class ServiceMember<M> {
     if (phase == Phase.STARTED) {
       phase = Phase.SETTLED;
       failedStarts = 0;
-      report(new State.Serving());
+      report(new State.Serving(/* isSettled= */ true));
     } else if (state instanceof State.Serving) {
       report(new State.Loading());
     }
@@ -245,7 +245,7 @@ public final class ServiceMember<M> {
             && !failure.equals(Optional.of(Failure.IN_MESSAGE));
     if (phase != Phase.STARTING && !hasFailedEarly) {
       failedStarts = 0;
-      report(new State.Serving());
+      report(new State.Serving(/* isSettled= */ true));
     } else if (++failedStarts >= MAX_FAILED_STARTS || hasLasted) {
       report(
           new State.Failing(

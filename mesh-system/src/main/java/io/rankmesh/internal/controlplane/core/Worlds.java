@@ -290,6 +290,8 @@ public final class Worlds {
       services.deadlineExpired(deadline.world());
     } else if (deadline instanceof Deadline.Rebalance) {
       services.moves().resume();
+    } else if (deadline instanceof Deadline.Planning) {
+      services.plan();
     } else if (deadline instanceof Deadline.Switches) {
       services.moves().switchesTimedOut();
     } else if (deadline instanceof Deadline.ProgramsKilled) {
@@ -304,6 +306,7 @@ public final class Worlds {
   private void deadlineExpired(Deadline deadline, WorldState world, Instant now) {
     if (deadline instanceof Deadline.Stalled) {
       changes.stalled(world);
+      state.wake(world);
     } else if (deadline instanceof Deadline.Rejoin) {
       takeover.giveUp(world);
     } else {

@@ -15,7 +15,6 @@ import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +42,7 @@ final class ServiceHosts {
 
   boolean hasPreparation;
   boolean awaitsDownedHosts;
+  boolean isSettling;
   boolean isBackingOff = true;
   BiPredicate<String, Integer> isSlow = (node, rank) -> false;
   BiPredicate<String, Integer> fails = (node, rank) -> false;
@@ -115,6 +115,9 @@ final class ServiceHosts {
   private void obey(Effect request) {
     if (request instanceof Effect.PlanServices plan) {
       plans.put(plan.host().node(), plan);
+    } else if (request instanceof Effect.StartDeadline timer
+        && timer.deadline() instanceof Effect.Deadline.Planning) {
+      scene.effectsOf(core -> core.deadlineExpired(timer.deadline(), scene.now));
     } else if (request instanceof Effect.TerminateProcs stop) {
       stop.procs().stream().forEach(this::stop);
     } else if (request instanceof Effect.SpawnProcs spawn) {
@@ -143,9 +146,9 @@ final class ServiceHosts {
   private ServiceReport report(String node, WorldId id) {
     Shape shape = declared.get(node).get(id);
     Set<ProcId> failures = failed.computeIfAbsent(node, first -> new HashSet<>());
-    List<Integer> prepared = new ArrayList<>();
-    List<Integer> serving = new ArrayList<>();
-    List<Integer> failing = new ArrayList<>();
+    Set<Integer> prepared = new HashSet<>();
+    Set<Integer> serving = new HashSet<>();
+    Set<Integer> failing = new HashSet<>();
     Map<Integer, String> handlers = new HashMap<>();
     for (int rank = 0; rank < shape.size(); rank++) {
       ProcId proc = id.proc(rank);
@@ -166,17 +169,22 @@ final class ServiceHosts {
         prepared.add(rank);
       }
     }
-    RankSet ranks =
-        RankSet.of(
-            IntStream.range(0, shape.size()).filter(rank -> failures.contains(id.proc(rank))));
+    Set<Integer> ranks =
+        IntStream.range(0, shape.size())
+            .boxed()
+            .filter(rank -> failures.contains(id.proc(rank)))
+            .collect(Collectors.toSet());
     return new ServiceReport(
         shape,
         Optional.of(Duration.ofMinutes(1)).filter(any -> hasPreparation),
         isReady(node, id),
-        RankSet.of(prepared),
-        RankSet.of(serving),
-        RankSet.of(failing),
-        ranks.isEmpty() ? FailedStarts.NONE : new FailedStarts(ranks, "disk full", isBackingOff),
+        prepared,
+        serving,
+        isSettling && !serving.isEmpty(),
+        failing,
+        ranks.isEmpty()
+            ? FailedStarts.NONE
+            : new FailedStarts(ranks, "disk full", !hasPreparation, isBackingOff),
         handlers);
   }
 

@@ -77,7 +77,6 @@ class ServiceMovesTest {
     assertThat(hosts.starts).isEqualTo(6);
     assertThat(hosts.preparing("b", TRAIN)).isEqualTo(RankSet.none());
     assertThat(hosts.isReady("b", TRAIN)).isFalse();
-    assertThat(scene.failure(scene.moveTo("b", TRAIN.proc(0)))).contains("train[0]", "disk full");
 
     hosts.fails = (node, rank) -> false;
     hosts.isBackingOff = false;
@@ -125,7 +124,9 @@ class ServiceMovesTest {
   void onlyAForcedDrainDoesNotWaitForThePreparations() {
     beginMoves();
 
-    assertThat(scene.remaining(scene.drain("a"))).contains("train[5]: being prepared on b");
+    ChangeReply drain = scene.drain("a");
+    hosts.obey();
+    assertThat(scene.remaining(drain)).contains("train[5]: being prepared on b");
     scene.forceDrain("a");
     hosts.obey();
 
@@ -178,6 +179,10 @@ class ServiceMovesTest {
     assertThat(hosts.isReady("y", TRAIN)).isFalse();
     assertThat(hosts.isReady("r", TRAIN)).isTrue();
     assertThat(hosts.layout()).matches("[ab]{6}");
+    hosts.starts = 0;
+    hosts.isBackingOff = false;
+    hosts.obey();
+    assertThat(hosts.starts).isZero();
   }
 
   @ParameterizedTest
@@ -250,5 +255,64 @@ class ServiceMovesTest {
     assertThat(scene.failure(restart)).contains("host a", "train[0]", "handling Query");
     assertThat(hosts.layout()).isEqualTo("abbbaa");
     assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Unhealthy.class);
+  }
+
+  @Test
+  void aHostIsOnTrialUntilItsFirstMemberHasSettled() {
+    beginMoves();
+    hosts.isSettling = true;
+
+    isSlow("");
+
+    assertThat(hosts.layout()).isEqualTo("baaaaa");
+    assertThat(hosts.isReady("b", TRAIN)).isFalse();
+  }
+
+  @Test
+  void theSecondNodeOfAReleaseWaitsForTheMembersOfTheFirst() {
+    join("1", "a", "b");
+    isSlow("x");
+    join("2", "x");
+    hosts.leave("b");
+
+    join("2", "y");
+    assertThat(hosts.isReady("y", TRAIN)).isFalse();
+    isSlow("");
+    assertThat(hosts.isReady("y", TRAIN)).isTrue();
+  }
+
+  @Test
+  void aCorruptPartitionStallsNoUpdate() {
+    hosts.fails = (node, rank) -> rank == 1;
+    join("1", "a");
+
+    join("2", "x");
+
+    assertThat(hosts.isReady("x", TRAIN)).isTrue();
+  }
+
+  @Test
+  void aRequestedMoveNeedsNoRoomAndFailsWithItsPreparation() {
+    hosts.hasPreparation = true;
+    join("1", "a", "b");
+    hosts.fails = (node, rank) -> node.equals("b") && rank == 0;
+
+    ChangeReply move = scene.move(TRAIN, 0);
+    hosts.obey();
+
+    assertThat(scene.failure(move)).contains("train[0]", "disk full");
+    assertThat(hosts.starts).isEqualTo(6);
+    assertThat(hosts.isAboutToLeave("a")).as("b may succeed after its backoff").isFalse();
+  }
+
+  @Test
+  void theFirstNodeOfAReleaseTriesServicesBeyondItsShare() {
+    hosts.hasPreparation = true;
+    services = Map.of(TRAIN, Shape.of(1), Scene.EVAL, Shape.of(1));
+    join("1", "a", "b");
+
+    join("2", "x");
+
+    assertThat(hosts.layout()).isEqualTo("xx");
   }
 }

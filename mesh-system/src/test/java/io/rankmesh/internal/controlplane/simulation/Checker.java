@@ -1,12 +1,19 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.topology.ProcId.ProcIncarnation;
+import java.util.HashSet;
+import java.util.Set;
 
 /** Checks the guarantees of the control plane during a simulation. */
 final class Checker {
   final ProcessChecker processes;
   final WorldChecker worlds;
   final ChangeChecker changes;
+
+  /** The members of services that an operator has restarted. */
+  final Set<ProcIncarnation> restarted = new HashSet<>();
+
   private final Mesh mesh;
 
   Checker(Mesh mesh) {

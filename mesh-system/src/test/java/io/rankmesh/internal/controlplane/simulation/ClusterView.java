@@ -97,7 +97,8 @@ final class ClusterView {
         if (member.node.role == Node.Role.HOST) {
           List.copyOf(lost.keySet()).forEach(this::removeIfStopped);
           ProcAddress agent = new ProcAddress(member.node.id.address() + "/system/mesh-host");
-          listener.accept(new MembershipEvent.HostUp(member.node.id, agent, "0.1.0"));
+          String version = "0." + mesh.hosts.get(member.node.id.uid()).services.version + ".0";
+          listener.accept(new MembershipEvent.HostUp(member.node.id, agent, version));
         }
       }
     }

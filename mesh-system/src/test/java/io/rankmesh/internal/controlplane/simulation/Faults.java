@@ -157,7 +157,7 @@ final class Faults {
     }
   }
 
-  private void kill(Node node) {
+  void kill(Node node) {
     if (node.isAlive()) {
       clock.say("FAULT: %s is killed", node);
       node.end();

@@ -24,6 +24,7 @@ final class Mesh {
   final MajorityStore store;
   final Singleton singleton;
   final Steps steps = new Steps();
+  final Application application = new Application(this);
   final FaultLevel faultLevel;
   final int hostCount;
   final Checker checker;
@@ -87,6 +88,11 @@ final class Mesh {
   /** Returns whether there has ever been such a fault. */
   boolean isDisturbed() {
     return disturbedAt >= 0;
+  }
+
+  /** Returns whether the worlds of this history are services. It then has no other worlds. */
+  boolean hasServices() {
+    return !application.services.isEmpty();
   }
 
   /** Sends the request of a user to the newest control plane. */

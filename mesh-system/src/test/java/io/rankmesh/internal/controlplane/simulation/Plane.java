@@ -9,7 +9,7 @@ import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
+import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.Change.ChangeReply;
@@ -38,6 +38,7 @@ final class Plane {
   private final ClusterView view;
   private final PlaneEffects effects;
   private final AnnounceRequests announceRequests;
+  private final SwitchChecker switches;
   private final List<Runnable> stash = new ArrayList<>();
   private final List<Runnable> early = new ArrayList<>();
   private Worlds worlds;
@@ -53,6 +54,7 @@ final class Plane {
     this.skew = skew;
     this.view = new ClusterView(mesh, node, this::onMember);
     this.effects = new PlaneEffects(mesh, this);
+    this.switches = new SwitchChecker(mesh, this);
     this.announceRequests = new AnnounceRequests(mesh, this);
   }
 
@@ -184,8 +186,11 @@ final class Plane {
     commit(() -> {});
   }
 
-  private void commit(Runnable reply) {
+  void commit(Runnable reply) {
     commits.submit(reply, now());
+    if (mesh.hasServices()) {
+      switches.review();
+    }
     if (isNewest() && worlds.hasTakenOver() && !mesh.checker.changes.open().isEmpty()) {
       mesh.checker.changes.review(this).ifPresent(whenStored -> commits.submit(whenStored, now()));
     }
@@ -206,6 +211,12 @@ final class Plane {
     mesh.clock.say("%s: %s", this, event);
     if (event instanceof MembershipEvent.HostUp up) {
       worlds.hosts().expect(up.node());
+      if (mesh.hasServices()) {
+        worlds.services().expect(up.node());
+        worlds.services().moves().postpone();
+        worlds.hosts().hasVersion(up.node(), up.version());
+        commit();
+      }
       announceRequests.poll(up.node());
     } else if (event instanceof MembershipEvent.Members members) {
       worlds.hosts().present(members.nodes(), now());
@@ -223,11 +234,23 @@ final class Plane {
     }
   }
 
-  void onHost(HostNode host, List<ProcIncarnations> procs) {
+  void onHost(HostMessage.Announcement announcement) {
+    HostNode host = announcement.host();
     if (announceRequests.hasAnswered(host.incarnation().nodeUid())) {
-      worlds.hosts().reported(host, procs, now());
+      worlds.hosts().reported(host, announcement.procs(), now());
+      worlds.services().announced(announcement);
+      switches.heard(announcement);
       commit();
     }
+  }
+
+  /** Returns whether the host need not wait any longer. */
+  boolean onAboutToLeave(SimulatedHost host) {
+    boolean isReleased = worlds.hosts().aboutToLeave(host.node.id);
+    if (isReleased) {
+      switches.released(host);
+    }
+    return isReleased;
   }
 
   void onJoin(JoinRequest request, Consumer<JoinReply> replyTo) {
@@ -270,8 +293,13 @@ final class Plane {
   void onChange(String id, Change change, Consumer<ChangeReply> replyTo) {
     List<WorldSnapshot> before = snapshot();
     ChangeReply reply = worlds.apply(id, change, now());
+    if (mesh.hasServices() && reply instanceof ChangeReply.Accepted) {
+      switches.accepted(change);
+    }
     Runnable sent =
-        isNewest() ? mesh.checker.changes.applied(this, id, change, reply, before) : () -> {};
+        isNewest() && !mesh.hasServices()
+            ? mesh.checker.changes.applied(this, id, change, reply, before)
+            : () -> {};
     commit(
         () -> {
           sent.run();

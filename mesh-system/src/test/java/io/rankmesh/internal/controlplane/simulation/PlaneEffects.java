@@ -60,7 +60,7 @@ final class PlaneEffects {
   }
 
   private void run(Effect effect) {
-    if (!(effect instanceof Effect.Publish)) {
+    if (!(effect instanceof Effect.Publish || effect instanceof Effect.PlanServices)) {
       mesh.seen.add(effect.getClass().getSimpleName());
       mesh.clock.say("%s: %s", plane, RecordText.of(effect));
     }
@@ -93,11 +93,13 @@ final class PlaneEffects {
     } else if (effect instanceof Effect.StopWorldOnHost stop) {
       askToStop(stop);
     } else if (effect instanceof Effect.StopHost stop) {
-      if (plane.isNewest()) {
+      if (plane.isNewest() && !mesh.hasServices()) {
         mesh.checker.changes.stopping(hostOf(stop.host()));
       }
       askToStop(stop);
-
+    } else if (effect instanceof Effect.PlanServices plan) {
+      SimulatedHost host = hostOf(plan.host());
+      mesh.network.send(plane.node, host.node, () -> host.follow(plane, plan));
     } else if (effect instanceof Effect.StartDeadline start) {
       Object timer = new Object();
       timers.put(start.deadline(), timer);

@@ -38,7 +38,10 @@ final class ProcessChecker {
             world);
       }
     }
-    check(onHost <= world.spec.procsPerHost(), "%s exceeds the capacity of its host", proc);
+    check(
+        mesh.hasServices() || onHost <= world.spec.procsPerHost(),
+        "%s exceeds the capacity of its host",
+        proc);
     alive.add(proc);
     world.begun(proc);
     checkRestartLimit(proc);
@@ -63,7 +66,8 @@ final class ProcessChecker {
   /** Checks that a user has asked for the stop, or that the process may be considered lost. */
   void toldToStop(SimulatedProc proc, String by) {
     check(
-        proc.world.isGivenUp()
+        mesh.hasServices() // see SwitchChecker
+            || proc.world.isGivenUp()
             || mesh.checker.changes.explainStop(proc)
             || proc.world.restartsJointly(proc.rank())
             || mayBeConsideredLost(proc),

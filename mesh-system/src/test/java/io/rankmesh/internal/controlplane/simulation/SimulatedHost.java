@@ -5,6 +5,7 @@ import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.HostStopResult;
 import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode;
@@ -27,8 +28,9 @@ import java.util.function.Predicate;
 /** The agent of a host. Starts each start of a proc once, and reports its exit. */
 final class SimulatedHost {
   final Node node;
+  final HostNode id;
+  final SimulatedServices services;
   private final Mesh mesh;
-  private final HostNode id;
   private final Map<ProcId, SimulatedProc> children = new TreeMap<>();
 
   /** Starts that wait for the exit of an older one, or for the lease. */
@@ -37,6 +39,7 @@ final class SimulatedHost {
   private final Map<ProcId, Long> newest = new HashMap<>();
   private final Map<ProcIncarnation, ProcExit> exits = new HashMap<>();
   private final List<HostStop> stops = new ArrayList<>();
+  private Optional<Plane> lastPoll = Optional.empty();
   private long newestEpoch;
   private long leaseUntil = -1;
   private boolean isShuttingDown;
@@ -52,6 +55,7 @@ final class SimulatedHost {
             new Incarnation(mesh.start.toEpochMilli() + mesh.clock.now(), node.id.uid()),
             Optional.empty(),
             new ProcAddress(node.id.address() + "/system/mesh-host#" + node.id.uid()));
+    this.services = new SimulatedServices(mesh, this);
     node.atEnd(this::ended);
   }
 
@@ -68,7 +72,20 @@ final class SimulatedHost {
     if (!isOld(plane)) {
       List<ProcIncarnations> procs =
           ProcIncarnations.of(children.values().stream().map(child -> child.start).toList());
-      mesh.network.send(node, plane.node, () -> plane.onHost(id, procs));
+      var announcement =
+          new HostMessage.Announcement(id, procs, Optional.empty(), services.report(), false);
+      lastPoll = Optional.of(plane);
+      mesh.network.send(node, plane.node, () -> plane.onHost(announcement));
+    }
+  }
+
+  void announceAgain() {
+    lastPoll.ifPresent(this::announce);
+  }
+
+  void follow(Plane plane, Effect.PlanServices plan) {
+    if (!isOld(plane)) {
+      services.follow(plan);
     }
   }
 
@@ -198,6 +215,7 @@ final class SimulatedHost {
       mesh.clock.say("%s begins", child);
       children.put(proc, child);
       mesh.checker.processes.begun(child);
+      services.begun(child);
       reportStart(launch.start);
     }
   }
@@ -211,6 +229,7 @@ final class SimulatedHost {
   void processEnded(List<SimulatedProc> procs, ProcExit exit) {
     for (SimulatedProc child : procs) {
       children.remove(child.id(), child);
+      services.ended(child);
       exits.put(child.start, exit);
       stops.forEach(stop -> stop.ended(child, exit));
     }

@@ -47,9 +47,9 @@ final class WorldChecker {
     return histories.values();
   }
 
-  /** Returns the world of a request. Its output reader has the id of its creation as a name. */
+  /** Returns the world of a request. */
   WorldHistory of(Effect.SpawnProcs spawn) {
-    return histories.get(spawn.outputReader().orElseThrow());
+    return histories.get(spawn.uid().value());
   }
 
   WorldHistory of(Labels labels) {
@@ -95,7 +95,12 @@ final class WorldChecker {
   // Records
 
   void kept(WorldRecord record) {
-    if (record instanceof WorldRecord.Created created) {
+    if (record instanceof WorldRecord.Created service && mesh.hasServices()) {
+      WorldRequest spec = service.request();
+      histories
+          .computeIfAbsent(spec.uid().value(), uid -> new WorldHistory(mesh, spec))
+          .keep(service);
+    } else if (record instanceof WorldRecord.Created created) {
       created(created);
     } else if (record instanceof WorldRecord.Ended ended && newest.containsKey(ended.world())) {
       end(newest.get(ended.world()));
@@ -183,6 +188,10 @@ final class WorldChecker {
   // Events
 
   void published(Plane plane, Labels labels, WorldEvent.Change event) {
+    if (mesh.hasServices()) {
+      check(!(event instanceof WorldEvent.Evicted), "a service is evicted: %s", event);
+      return;
+    }
     WorldHistory history = of(labels);
     if (event instanceof WorldEvent.ProcJoined joined && history != null) {
       history.joined(joined.proc().rank().value());

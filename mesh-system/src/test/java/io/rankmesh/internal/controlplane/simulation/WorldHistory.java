@@ -106,6 +106,9 @@ final class WorldHistory {
   }
 
   ProcBehavior behavior(int rank) {
+    if (mesh.hasServices()) {
+      return ProcBehavior.GOOD; // a member that fails does not end its proc
+    }
     return behaviors.computeIfAbsent(
         rank, r -> ProcBehavior.any(mesh.clock, spec.environment(), mesh.faultLevel.crashing));
   }

@@ -181,7 +181,15 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
     }
     Map<Integer, Target> plan =
         Placement.ofMove(state, world, slots, host -> wanted.orElse(host).equals(host));
-    if (plan.size() < slots.size()) {
+    if (plan.size() < slots.size() && world.isService()) {
+      return new Refuse(
+          world.id(),
+          wanted
+                  .map(target -> "the host on " + target.node() + " can't")
+                  .orElse("no other host can")
+              + " take these ranks",
+          "use a host that has declared the service, is not leaving, and has not just failed to start them");
+    } else if (plan.size() < slots.size()) {
       List<String> homeless =
           slots.stream()
               .filter(slot -> !plan.containsKey(slot.rank()))

@@ -125,9 +125,7 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
    * Returns new hosts for the ranks of a draining host; none unless the world restarts lost ranks.
    */
   private Map<Integer, Target> plan(WorldState world, List<ProcSlot> slots, HostNode from) {
-    if (world.isService()) {
-      return Placement.onHosts(state, world, new ServicePlacement(state, world).evacuate(slots));
-    }
+
     return world.respawns()
         ? Placement.ofMove(state, world, slots, host -> !host.equals(from))
         : Map.of();

@@ -87,6 +87,9 @@ final class Placement {
       WorldState world,
       Collection<ProcSlot> slots,
       Predicate<HostNode> isPermitted) {
+    if (world.isService()) {
+      return onHosts(state, world, new ServicePlacement(state, world).evacuate(slots, isPermitted));
+    }
     Placement placement = new Placement(state, world);
     if (world.restartsJointly() && !slots.isEmpty()) {
       Set<ProcSlot> moving = Set.copyOf(slots);

@@ -33,7 +33,8 @@ import java.util.Optional;
  * <p>It is level-triggered: a decision depends on the state of a rank and on its goal, never on the
  * input that changed them. So operations and failures may overlap in any order, and a new control
  * plane continues by looking at each rank once. It looks only at the ranks in the {@link
- * WorkQueue}, so the cost of an input does not depend on the size of a world.
+ * WorkQueue}, so the cost of an input does not depend on the size of a world. Only the moves of
+ * services need a view of all ranks, so {@link Services} plans them in rounds.
  */
 public record Reconciler(
     MeshState state,
@@ -52,43 +53,29 @@ public record Reconciler(
     if (areHostsKnown) {
       services.createMissing(now);
     }
-    boolean haveServicesChanged = false;
-    while (reconcileAwake(areHostsKnown, now)) {
-      haveServicesChanged = true;
-      services.moves().advance();
-    }
-    if (haveServicesChanged) {
-      services.sendPlans();
-    }
-    if (areHostsKnown) {
-      drains.shutDownDrainedHosts();
-    }
-  }
-
-  /** Reconciles worlds until none is awake. Returns whether a service was among them. */
-  private boolean reconcileAwake(boolean areHostsKnown, Instant now) {
-    boolean hasServices = false;
     for (Optional<WorldState> next = state.takeAwake();
         next.isPresent();
         next = state.takeAwake()) {
       WorldState world = next.get();
       if (world.isService()) {
         state.needsHosts(world, true);
-      }
-      if (world.isService() && areHostsKnown) {
-        hasServices = true;
-        reconcileService(world, now);
-      } else if (!world.isService() && world.isConverging()) {
+        if (areHostsKnown) {
+          reconcileService(world, now);
+        }
+      } else if (world.isConverging()) {
         reconcile(world, now);
         boolean isDraining = areHostsKnown && drains.evacuate(world);
         state.needsHosts(world, isDraining || world.lacksHosts());
         evictions.review(world, now);
       }
     }
-    return hasServices;
+    if (areHostsKnown) {
+      drains.shutDownDrainedHosts();
+    }
   }
 
   private void reconcileService(WorldState world, Instant now) {
+    services.planSoon(world);
     if (world.isConverging()) {
       services.moves().cancelFailed(world);
       drains.stopForcedRanks(world);

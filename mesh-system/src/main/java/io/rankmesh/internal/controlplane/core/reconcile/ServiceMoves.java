@@ -8,6 +8,8 @@ import io.rankmesh.internal.controlplane.core.state.ServiceMembers;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.RankGoal.Cause;
 import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.ServiceReport;
+import io.rankmesh.protocol.system.Change;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Decides which ranks of services move, and when. A move has three steps:
@@ -117,41 +120,55 @@ public final class ServiceMoves {
   void advance() {
     List<WorldState> services = state.services();
     beginSwitches(services);
+    Map<HostNode, Integer> totals = ServicePlacement.totals(services);
+    Function<WorldState, ServicePlacement> placement =
+        world -> new ServicePlacement(state, world, totals);
     for (WorldState world : services) {
-      List<ProcSlot> slots =
-          world
-              .ranks()
-              .from(0)
-              .filter(
-                  slot ->
-                      slot.state().isActive()
-                          && !world.goal().isOutdated(slot)
-                          && mustLeave(world, slot))
-              .toList();
-      if (!slots.isEmpty()) {
-        plan(world, placement -> placement.evacuate(slots));
-      }
+      move(
+          world,
+          placement.apply(world).evacuate(staying(world, this::isOnLeavingHost), any -> true));
+      // A rank that fails everywhere would keep a new host from becoming ready.
+      Predicate<HostNode> isReady = host -> world.members().on(host, ServiceReport::isReady);
+      move(
+          world,
+          placement.apply(world).evacuate(staying(world, world.members()::isFailing), isReady));
     }
-    services.forEach(world -> plan(world, ServicePlacement::tryNewHosts));
+    services.forEach(world -> move(world, placement.apply(world).tryNewHosts()));
     if (isSettled()) {
-      services.forEach(world -> plan(world, ServicePlacement::spread));
-      services.forEach(world -> plan(world, ServicePlacement::level));
+      // A requested move may still fail, so nothing makes up for it yet.
+      List<WorldState> free = services.stream().filter(world -> !hasRequestedMove(world)).toList();
+      free.forEach(world -> move(world, placement.apply(world).spread()));
+      free.forEach(world -> move(world, placement.apply(world).level()));
     }
   }
 
-  private void plan(WorldState world, Function<ServicePlacement, Map<Integer, HostNode>> rule) {
-    Map<Integer, HostNode> moves = rule.apply(new ServicePlacement(state, world));
+  /** Returns the selected ranks that run, and are not about to restart or move. */
+  private static List<ProcSlot> staying(WorldState world, Predicate<ProcSlot> isSelected) {
+    return world
+        .ranks()
+        .from(0)
+        .filter(slot -> slot.state().isActive() && !world.goal().isOutdated(slot))
+        .filter(isSelected)
+        .toList();
+  }
+
+  private void move(WorldState world, Map<Integer, HostNode> moves) {
     world.goal().outdate(world.ranks().get(RankSet.of(moves.keySet())), Cause.MOVE);
     Placement.onHosts(state, world, moves).forEach(world.hosts()::reserve);
   }
 
-  private boolean mustLeave(WorldState world, ProcSlot slot) {
-    return world.members().isFailing(slot)
-        || slot.host().filter(state.hosts()::isGivingUpRanks).isPresent();
+  private static boolean hasRequestedMove(WorldState world) {
+    return world.changes().open().stream()
+        .anyMatch(open -> open.record().change() instanceof Change.Move);
+  }
+
+  private boolean isOnLeavingHost(ProcSlot slot) {
+    return slot.host().filter(state.hosts()::isGivingUpRanks).isPresent();
   }
 
   private boolean isUrgent(WorldState world, ProcSlot slot) {
-    return mustLeave(world, slot)
+    return isOnLeavingHost(slot)
+        || world.members().isFailing(slot)
         || world.changes().open().stream()
             .anyMatch(change -> change.awaited().contains(slot.rank()));
   }
@@ -189,10 +206,12 @@ public final class ServiceMoves {
    * has shown that its members start.
    */
   private boolean maySwitch(WorldState world, ProcSlot slot, HostNode next) {
+    ServiceReport report = world.members().on(next).orElseThrow();
     boolean isOnTrial =
-        world.members().on(next, report -> report.serving().isEmpty())
-            && (switching.containsValue(next)
-                || world.hosts().processesOn(next).stream().anyMatch(world.members()::isLoading));
+        report.serving().isEmpty()
+            ? switching.containsValue(next)
+                || world.hosts().processesOn(next).stream().anyMatch(world.members()::isLoading)
+            : report.serving().size() == 1 && report.isSettling();
     return isSettled()
         && !isOnTrial
         && slot.host().filter(host -> state.hosts().isUsable(host, world)).isPresent();

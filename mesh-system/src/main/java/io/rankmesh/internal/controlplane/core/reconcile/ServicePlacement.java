@@ -8,7 +8,6 @@ import io.rankmesh.internal.controlplane.core.state.WorldHosts;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ServiceReport;
-import io.rankmesh.topology.RankSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,7 +32,7 @@ final class ServicePlacement {
   private final HostPool pool;
   private final WorldState world;
   private final ServiceMembers members;
-  private final List<WorldState> services;
+
   private final List<HostNode> hosts;
   private final Set<HostNode> avoided;
   private final Map<Integer, HostNode> plan = new LinkedHashMap<>();
@@ -42,20 +41,33 @@ final class ServicePlacement {
   /** The number of ranks on each host: of this service, and of all services. */
   private final Map<HostNode, Integer> loads = new HashMap<>();
 
-  private final Map<HostNode, Integer> totals = new HashMap<>();
+  private final Map<HostNode, Integer> totals;
 
   ServicePlacement(MeshState state, WorldState world) {
+    this(state, world, totals(state.services()));
+  }
+
+  /**
+   * @param totals the result of {@link #totals}, to which this plan is added, so that the next one
+   *     need not count again
+   */
+  ServicePlacement(MeshState state, WorldState world, Map<HostNode, Integer> totals) {
     this.pool = state.hosts();
     this.world = world;
     this.members = world.members();
-    this.services = state.services();
+    this.totals = totals;
     this.hosts =
         Stream.concat(world.hosts().byRank().values().stream(), pool.spareFor(world))
             .filter(host -> pool.isUsable(host, world))
             .toList();
     this.avoided = hosts.stream().filter(members::isAvoided).collect(Collectors.toSet());
     count(world, loads);
+  }
+
+  static Map<HostNode, Integer> totals(List<WorldState> services) {
+    Map<HostNode, Integer> totals = new HashMap<>();
     services.forEach(service -> count(service, totals));
+    return totals;
   }
 
   private static void count(WorldState service, Map<HostNode, Integer> into) {
@@ -83,10 +95,13 @@ final class ServicePlacement {
   }
 
   /** Moves ranks off their hosts. Omits those that no other host accepts. */
-  Map<Integer, HostNode> evacuate(Collection<ProcSlot> slots) {
+  Map<Integer, HostNode> evacuate(Collection<ProcSlot> slots, Predicate<HostNode> isPermitted) {
     for (ProcSlot slot : slots) {
       int rank = slot.rank();
-      best(host -> members.accepts(host, rank) && !hostOf(rank).equals(Optional.of(host)))
+      best(host ->
+              members.accepts(host, rank)
+                  && isPermitted.test(host)
+                  && !world.hosts().of(slot).equals(Optional.of(host)))
           .ifPresent(host -> assign(rank, host));
     }
     return plan;
@@ -135,7 +150,7 @@ final class ServicePlacement {
         continue;
       }
       if (members.isSuspect(host)) {
-        retry(host, report.failed().ranks());
+        retry(host, report.failed());
       } else if (load(host) == 0 && (report.hasPreparation() || isVersionSuspect(host))) {
         predecessor(host).ifPresent(old -> succeed(old, host));
       }
@@ -143,9 +158,16 @@ final class ServicePlacement {
     return plan;
   }
 
-  private void retry(HostNode host, RankSet failed) {
-    for (int rank : failed.stream().filter(each -> members.accepts(host, each)).toArray()) {
-      Optional<HostNode> from = hostOf(rank).filter(other -> !other.equals(host));
+  /** Tries failed ranks again, except on a new release that has already caused an outage. */
+  private void retry(HostNode host, ServiceReport.FailedStarts failed) {
+    for (int rank :
+        failed.ranks().stream().filter(each -> members.accepts(host, each)).sorted().toList()) {
+      Optional<HostNode> from =
+          hostOf(rank)
+              .filter(
+                  other ->
+                      !other.equals(host)
+                          && (!failed.hasCausedOutage() || pool.haveSameVersion(other, host)));
       if (from.isPresent() && movable(from.get()).remove(rank)) {
         assign(rank, host);
       }
@@ -173,26 +195,22 @@ final class ServicePlacement {
                 .thenComparingLong(old -> old.incarnation().number()));
   }
 
+  /**
+   * Fills a new host up to its share. It may take as many ranks again to try the services that its
+   * version has not run.
+   */
   private void succeed(HostNode old, HostNode host) {
-    int ranks = services.stream().mapToInt(service -> service.shape().size()).sum();
-    long working =
-        pool.all().stream()
-            .filter(
-                other ->
-                    services.stream()
-                        .anyMatch(
-                            service ->
-                                service
-                                    .members()
-                                    .on(
-                                        other,
-                                        report -> report.isReady() && !report.serving().isEmpty())))
-            .count();
-    if (members.on(host, ServiceReport::hasPreparation)
-        && !pool.haveSameVersion(old, host)
-        && total(host) * working < ranks) {
+    int ranks = totals.values().stream().mapToInt(Integer::intValue).sum();
+    long filled =
+        total(host)
+            * hosts.stream().filter(other -> members.on(other, ServiceReport::isReady)).count();
+    boolean isUpdate =
+        members.on(host, ServiceReport::hasPreparation) && !pool.haveSameVersion(old, host);
+    boolean isUntried =
+        hosts.stream().noneMatch(other -> pool.haveSameVersion(other, host) && load(other) > 0);
+    if (isUpdate && filled < ranks) {
       move(load(old), old, host);
-    } else if (isVersionSuspect(host)) {
+    } else if ((isUpdate && isUntried && filled < 2L * ranks) || isVersionSuspect(host)) {
       move(1, old, host);
     }
   }

@@ -48,6 +48,12 @@ import java.util.stream.IntStream;
  * also returns in a mesh that has lost its stores.
  */
 public final class Services {
+  /**
+   * How long a round of planning waits for further changes. It waits 1 ms longer for each ten
+   * ranks, because it looks at all.
+   */
+  private static final Duration PLANNING_DELAY = Duration.ofMillis(20);
+
   private final MeshState state;
   private final WorldAdmission admission;
   private final Shutdowns shutdowns;
@@ -64,6 +70,9 @@ public final class Services {
 
   /** How long each service without a world has waited for further hosts. */
   private final Map<WorldId, Duration> waited = new HashMap<>();
+
+  /** The services that have changed since the last round of planning. */
+  private final Set<WorldId> changed = new HashSet<>();
 
   /** The latest plan that was sent to each host. */
   private final Map<ClusterNode, Effect.PlanServices> plans = new HashMap<>();
@@ -218,12 +227,8 @@ public final class Services {
         Optional.empty());
   }
 
-  /**
-   * Publishes what a service waits for. Stops one that no longer runs anywhere, and that no host
-   * declares.
-   */
+  /** Stops a service that no longer runs anywhere, and that no host declares. */
   void review(WorldState world, Instant now) {
-    world.unpublished().status();
     if (world.members().hosts().findAny().isEmpty()
         && world.ranks().all().stream().noneMatch(ProcSlot::hasProcess)) {
       shutdowns.stop(
@@ -232,8 +237,29 @@ public final class Services {
     }
   }
 
+  void planSoon(WorldState service) {
+    if (changed.isEmpty()) {
+      int ranks = state.services().stream().mapToInt(world -> world.shape().size()).sum();
+      state.emit(
+          new Effect.StartDeadline(
+              new Deadline.Planning(WorldId.SYSTEM), PLANNING_DELAY.plusMillis(ranks / 10)));
+    }
+    changed.add(service.id());
+  }
+
+  /**
+   * Handles the expiry of {@link Deadline.Planning}. Also tells subscribers what the services wait
+   * for.
+   */
+  public void plan() {
+    changed.forEach(id -> state.converging(id).ifPresent(world -> world.unpublished().status()));
+    changed.clear();
+    moves.advance();
+    sendPlans();
+  }
+
   /** Sends each host of a service its plan, if that has changed. */
-  void sendPlans() {
+  private void sendPlans() {
     Map<HostNode, Effect.PlanServices> next = new LinkedHashMap<>();
     state
         .hosts()
@@ -256,7 +282,7 @@ public final class Services {
         if (!arriving.isEmpty() && world.members().on(host, ServiceReport::hasPreparation)) {
           plan.arriving().put(world.id(), arriving);
         }
-        if (isReady(world, host, arriving)) {
+        if (isReady(world, host)) {
           plan.ready().add(world.id());
         }
       }
@@ -289,7 +315,7 @@ public final class Services {
    * Returns whether a host has started the ranks that are meant for it, as far as that depends on
    * this host.
    */
-  private boolean isReady(WorldState world, HostNode host, RankSet arriving) {
+  private boolean isReady(WorldState world, HostNode host) {
     ServiceMembers members = world.members();
     ServiceReport report = members.on(host).orElseThrow();
     if (report.isReady()) {
@@ -297,30 +323,51 @@ public final class Services {
     }
     boolean isUnproven =
         report.serving().isEmpty()
-            && (!report.failing().isEmpty() || (report.hasPreparation() && !moves.isSettled()));
+            && (!report.failing().isEmpty()
+                || isReleaseOnTrial(world, host)
+                || (report.hasPreparation() && !moves.isSettled()));
     return state.hosts().isUsable(host, world)
         && !isUnproven
         && !members.isSuspect(host)
-        && world.ranks().get(arriving).stream().allMatch(slot -> members.whyStuck(slot).isPresent())
-        && world.hosts().processesOn(host).stream().noneMatch(members::isLoading);
+        && !isStarting(world, host);
   }
 
-  /** Returns whether a leaving host serves a prepared rank that another host may take. */
+  /**
+   * Returns whether an update is starting the first members of this host's version, so that it is
+   * unknown whether they can.
+   */
+  private boolean isReleaseOnTrial(WorldState world, HostNode host) {
+    ServiceMembers members = world.members();
+    List<HostNode> alike =
+        members.hosts().filter(other -> state.hosts().haveSameVersion(other, host)).toList();
+    return alike.size() < members.hosts().count()
+        && alike.stream().noneMatch(other -> members.on(other, ServiceReport::hasSettledMembers))
+        && alike.stream()
+            .filter(other -> state.hosts().isUsable(other, world))
+            .anyMatch(other -> isStarting(world, other));
+  }
+
+  /** Returns whether members are about to start on a host, or have not settled there. */
+  private static boolean isStarting(WorldState world, HostNode host) {
+    ServiceMembers members = world.members();
+    return members.on(host, ServiceReport::isSettling)
+        || world.ranks().get(arriving(world, host)).stream()
+            .anyMatch(slot -> members.whyStuck(slot).isEmpty())
+        || world.hosts().processesOn(host).stream().anyMatch(members::isLoading);
+  }
+
+  /**
+   * Returns whether a leaving host serves a prepared rank, and another host stays. That host may
+   * yet recover from any failure.
+   */
   public boolean gainsByWaiting(HostNode host) {
     return state.services().stream()
         .filter(world -> world.members().on(host, ServiceReport::hasPreparation))
-        .anyMatch(
+        .filter(
             world ->
-                world.hosts().processesOn(host).stream()
-                    .anyMatch(
-                        slot ->
-                            world.members().isServing(slot)
-                                && (!unannounced.isEmpty()
-                                    || world
-                                        .members()
-                                        .hosts()
-                                        .anyMatch(
-                                            other ->
-                                                world.members().accepts(other, slot.rank())))));
+                !unannounced.isEmpty()
+                    || !world.members().hosts().allMatch(state.hosts()::isGivingUpRanks))
+        .anyMatch(
+            world -> world.hosts().processesOn(host).stream().anyMatch(world.members()::isServing));
   }
 }

@@ -185,6 +185,9 @@ public sealed interface Effect {
      */
     record Switches(WorldId world) implements Deadline {}
 
+    /** The next round of planning for all services. The world is {@link WorldId#SYSTEM}. */
+    record Planning(WorldId world) implements Deadline {}
+
     /** The end of the wait for progress of a world's changes or, for {@code system}, of drains. */
     record Stalled(WorldId world) implements Deadline {}
   }

@@ -5,6 +5,7 @@ import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ServiceReport;
 import io.rankmesh.topology.RankSet;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,7 +70,9 @@ public record ServiceMembers(HostPool pool, WorldState world) {
 
   /** Returns why the member of a rank can't start or stop, if so. */
   public Optional<WorldCause> failure(ProcSlot slot) {
-    return isFailing(slot) ? slot.host().map(this::cannotStart) : whyStuck(slot);
+    return isFailing(slot)
+        ? slot.host().map(host -> cannotStart(host, List.of(slot.rank())))
+        : whyStuck(slot);
   }
 
   /** Returns the host that has yet to prepare a rank before its move, if any. */
@@ -92,7 +95,11 @@ public record ServiceMembers(HostPool pool, WorldState world) {
   }
 
   public boolean hasFailures() {
-    return slots().anyMatch(slot -> failure(slot).isPresent());
+    return hosts()
+        .flatMap(host -> on(host).stream())
+        .flatMap(
+            report -> Stream.concat(report.failing().stream(), report.stuck().keySet().stream()))
+        .anyMatch(rank -> world.ranks().get(rank).flatMap(this::failure).isPresent());
   }
 
   private Stream<ProcSlot> slots() {
@@ -134,8 +141,12 @@ public record ServiceMembers(HostPool pool, WorldState world) {
 
   /** Describes the failed starts of a host that has reported some. */
   public WorldCause cannotStart(HostNode host) {
-    ServiceReport.FailedStarts failed = on(host).orElseThrow().failed();
-    return new WorldCause.CannotStart(host.node(), failed.ranks(), failed.error());
+    return cannotStart(host, on(host).orElseThrow().failed().ranks());
+  }
+
+  private WorldCause cannotStart(HostNode host, Collection<Integer> ranks) {
+    return new WorldCause.CannotStart(
+        host.node(), RankSet.of(ranks), on(host).orElseThrow().failed().error());
   }
 
   /** Returns what has failed, and then what is still loading. */
@@ -143,7 +154,13 @@ public record ServiceMembers(HostPool pool, WorldState world) {
     return Stream.of(
             slots().flatMap(slot -> whyStuck(slot).stream()),
             hosts()
-                .filter(host -> on(host, report -> report.failed().isBackingOff()))
+                .filter(
+                    host ->
+                        on(
+                            host,
+                            report ->
+                                report.failed().isBackingOff()
+                                    || (!report.isReady() && isSuspect(host))))
                 .map(this::cannotStart),
             loading(slot -> slot.host().filter(any -> isLoading(slot)), /* isAhead= */ false),
             loading(this::awaitedPreparation, /* isAhead= */ true))

@@ -1,0 +1,164 @@
+package io.rankmesh.internal.controlplane.simulation;
+
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import java.util.List;
+
+/**
+ * One random history of services: nodes join, leave and are updated, while loads fail and faults
+ * occur. At the end, all ranks must serve, evenly spread over hosts that are ready.
+ */
+final class ServiceSimulation {
+  /** Longer than any timeout or backoff. */
+  private static final long QUIET = 80_000;
+
+  private static final long SETTLING_MOST = 900_000;
+
+  final Mesh mesh;
+  private final VirtualClock clock;
+  private final Application application;
+  private final Faults faults;
+  private final Operator operator;
+  private final EventChecker subscriber;
+  private int hostCount;
+
+  ServiceSimulation(long seed) {
+    int controlPlaneNodes = seed % 3 == 0 ? 1 : 3;
+    this.mesh = new Mesh(seed, controlPlaneNodes);
+    this.clock = mesh.clock;
+    this.application = mesh.application;
+    this.faults = new Faults(mesh);
+    this.operator = new Operator(mesh);
+    this.subscriber = new EventChecker(mesh, Times.RENEWAL);
+    for (String name : List.of("a", "b", "c").subList(0, (int) clock.between(1, 3))) {
+      Shape shape = Shape.parse(clock.any(List.of("part=1", "part=3", "part=7", "host=3,slot=2")));
+      application.services.add(
+          new Application.Service(new WorldId(name), shape, clock.chance(0.7)));
+    }
+    application.healsAt = clock.between(60_000, 200_000);
+    application.flakiness = clock.any(List.of(0.0, 0.05, 0.2));
+    application.brokenVersion = clock.chance(0.4) ? 2 : -1;
+    application.corruptRank = clock.chance(0.15) ? 1 : -1;
+    if (clock.chance(0.3)) {
+      mesh.network.cutsLose();
+    }
+    for (int i = 0; i < controlPlaneNodes; i++) {
+      mesh.startNode("cp" + i, Node.Role.CONTROL_PLANE);
+    }
+    for (int i = 2; i < mesh.hostCount; i++) {
+      clock.in(clock.between(0, 3_000), this::join);
+    }
+  }
+
+  /** Runs to the end. Fails at the first violation. */
+  void run() {
+    subscriber.start();
+    sometimes(2, this::join);
+    sometimes(3, () -> leave(clock.any(hosts())));
+    sometimes(2, this::update);
+    sometimes(8, operator::operate);
+    sometimes(3, faults::happen);
+    sometimes(3, this::interruptAMove);
+    clock.runUntil(application.healsAt);
+    faults.end();
+    clock.runUntil(Math.max(clock.now(), faults.outageEnd()));
+    do {
+      check(clock.now() < application.healsAt + SETTLING_MOST, "it does not settle");
+      clock.runUntil(clock.now() + QUIET / 4);
+    } while (clock.silentMillis() < QUIET);
+    checkFinalState();
+  }
+
+  private void sometimes(int most, Runnable event) {
+    for (long left = clock.between(0, most); left > 0; left--) {
+      clock.in(clock.between(5_000, application.healsAt), event);
+    }
+  }
+
+  private void join() {
+    mesh.startNode("host" + hostCount++, Node.Role.HOST);
+  }
+
+  /** The node soon starts again, with the newest version. */
+  private void leave(SimulatedHost host) {
+    host.node.run(host.services::leave);
+  }
+
+  private void update() {
+    application.version++;
+    long at = 0;
+    for (SimulatedHost host : hosts()) {
+      clock.in(at, () -> leave(host));
+      at += clock.between(1_000, 40_000);
+    }
+  }
+
+  /** Waits for a move with a preparation, and kills one of the nodes that take part in it. */
+  private void interruptAMove() {
+    for (SimulatedHost target : hosts()) {
+      for (SimulatedProc old : mesh.runningProcs()) {
+        if (target.node.isAlive() && target.services.unused().contains(old.id())) {
+          switch ((int) clock.between(0, 2)) {
+            case 0 -> kill("target", target.node);
+            case 1 -> kill("source", old.host.node);
+            default ->
+                mesh.singleton.current().ifPresent(plane -> kill("control plane", plane.node));
+          }
+          return;
+        }
+      }
+    }
+    if (clock.now() < application.healsAt) {
+      clock.in(clock.between(1, 3_000), this::interruptAMove);
+    }
+  }
+
+  private void kill(String part, Node node) {
+    mesh.seen.add(part + " vanishes");
+    faults.kill(node);
+  }
+
+  private void checkFinalState() {
+    check(operator.waiting().isEmpty(), "still waiting: %s", operator.waiting());
+    List<WorldSnapshot> worlds = mesh.singleton.current().orElseThrow().snapshot();
+    check(worlds.size() == application.services.size(), "the services are %s", worlds);
+    subscriber.agreesWith(worlds);
+    for (WorldSnapshot world : worlds) {
+      check(world.status() instanceof WorldStatus.Live, "not live: %s", world);
+      int serving = hosts().stream().mapToInt(host -> serving(host, world)).sum();
+      check(serving == world.shape().size(), "%s ranks serve in %s", serving, world);
+      for (SimulatedHost host : hosts()) {
+        check(
+            host.services.report().get(world.world()).isReady(),
+            "%s is not ready for %s",
+            host,
+            world.world());
+        check(host.services.unused().isEmpty(), "%s keeps %s", host, host.services.unused());
+        hosts().forEach(other -> checkBalance(world, host, other));
+      }
+    }
+  }
+
+  /** Checks that no move would even out the ranks of the service, or those of all services. */
+  private void checkBalance(WorldSnapshot world, SimulatedHost from, SimulatedHost to) {
+    int perHost = world.shape().size() / world.shape().dimensions().get(0).size();
+    int surplus = serving(from, world) - serving(to, world);
+    boolean isSpread = surplus < 2 || serving(from, world) <= perHost;
+    boolean isLevel = surplus <= 0 || surplus >= from.procs().size() - to.procs().size();
+    check(isSpread && isLevel, "not balanced: %s, but %s has %s", from.procs(), to, to.procs());
+  }
+
+  private static int serving(SimulatedHost host, WorldSnapshot world) {
+    return host.services.report().get(world.world()).serving().size();
+  }
+
+  private List<SimulatedHost> hosts() {
+    return mesh.hosts.values().stream().filter(host -> mesh.nodes().contains(host.node)).toList();
+  }
+
+  private void check(boolean holds, String format, Object... arguments) {
+    mesh.checker.check(holds, format, arguments);
+  }
+}
