@@ -30,6 +30,8 @@ public record MemberSetup<M>(
     record Loading() implements State {}
 
     /**
+     * It has started, and handles messages.
+     *
      * @param isSettled false for the first seconds, in which an asynchronous start may still fail
      */
     record Serving(boolean isSettled) implements State {}

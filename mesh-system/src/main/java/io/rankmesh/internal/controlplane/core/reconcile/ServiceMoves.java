@@ -31,8 +31,8 @@ import java.util.function.Predicate;
  *       one.
  * </ol>
  *
- * <p>An urgent move switches as soon as it is prepared. The others wait until membership has
- * settled, and switch a few at a time.
+ * <p>An urgent move switches as soon as it is prepared. The others wait until membership is stable,
+ * and switch a few at a time.
  */
 public final class ServiceMoves {
   /** How many ranks may switch at a time: two or, as in Cluster Sharding, a tenth of all. */
@@ -54,7 +54,7 @@ public final class ServiceMoves {
   }
 
   /**
-   * Restarts the wait for membership to settle, because a host is joining or has come up. A rank
+   * Restarts the wait for a stable membership, because a host is joining or has come up. A rank
    * that stopped now could start only when that node has caught up with the store, and might soon
    * move again.
    */
@@ -84,7 +84,7 @@ public final class ServiceMoves {
    * Returns whether no node joins or leaves. A leaving one may run this control plane, which could
    * stop ranks and fail to start them.
    */
-  boolean isSettled() {
+  boolean isMembershipStable() {
     return !isPostponed && !state.hosts().isAnyNodeLeaving();
   }
 
@@ -93,24 +93,30 @@ public final class ServiceMoves {
     ServiceMembers members = world.members();
     for (ProcSlot slot : world.goal().restarting()) {
       int rank = slot.rank();
-      Optional<HostNode> next = world.hosts().next(rank);
-      if (slot.state().isActive()
-          && world.goal().isMoving(rank)
-          && next.filter(
-                  host ->
-                      members.accepts(host, rank)
-                          && (!members.isAvoided(host) || isUrgent(world, slot)))
-              .isEmpty()) {
-        String why =
-            next.filter(host -> state.hosts().isUsable(host, world))
-                .map(host -> members.cannotStart(host).toString())
-                .orElse("its new host is no longer available");
-        ChangeTracker.fail(world, slot, slot.proc() + " stays where it is, because " + why);
+      Optional<String> obstacle =
+          slot.state().isActive() && world.goal().isMoving(rank)
+              ? obstacle(world, slot)
+              : Optional.empty();
+      if (obstacle.isPresent()) {
+        ChangeTracker.fail(
+            world, slot, slot.proc() + " stays where it is, because " + obstacle.get());
         world.goal().clear(rank);
         world.changed();
       }
       members.whyStuck(slot).ifPresent(why -> ChangeTracker.fail(world, slot, why.toString()));
     }
+  }
+
+  private Optional<String> obstacle(WorldState world, ProcSlot slot) {
+    Optional<HostNode> next = world.hosts().next(slot.rank());
+    if (next.isEmpty() || !state.hosts().isUsable(next.get(), world)) {
+      return Optional.of("its new host is no longer available");
+    }
+    ServiceMembers members = world.members();
+    boolean isAvoided = members.isAvoided(next.get()) && !isUrgent(world, slot);
+    return isAvoided || !members.accepts(next.get(), slot.rank())
+        ? Optional.of(members.cannotStart(next.get()).toString())
+        : Optional.empty();
   }
 
   /**
@@ -134,7 +140,7 @@ public final class ServiceMoves {
           placement.apply(world).evacuate(staying(world, world.members()::isFailing), isReady));
     }
     services.forEach(world -> move(world, placement.apply(world).tryNewHosts()));
-    if (isSettled()) {
+    if (isMembershipStable()) {
       // A requested move may still fail, so nothing makes up for it yet.
       List<WorldState> free = services.stream().filter(world -> !hasRequestedMove(world)).toList();
       free.forEach(world -> move(world, placement.apply(world).spread()));
@@ -212,23 +218,17 @@ public final class ServiceMoves {
             ? switching.containsValue(next)
                 || world.hosts().processesOn(next).stream().anyMatch(world.members()::isLoading)
             : report.serving().size() == 1 && report.isSettling();
-    return isSettled()
+    return isMembershipStable()
         && !isOnTrial
         && slot.host().filter(host -> state.hosts().isUsable(host, world)).isPresent();
   }
 
   /** Returns whether a switch has succeeded or failed. */
   private boolean hasSwitched(ProcId proc) {
-    return state
-        .converging(proc.world())
-        .flatMap(
-            world ->
-                world
-                    .slot(proc)
-                    .map(
-                        slot ->
-                            world.members().isServing(slot)
-                                || world.members().failure(slot).isPresent()))
-        .orElse(true);
+    Optional<WorldState> world = state.converging(proc.world());
+    Optional<ProcSlot> slot = world.flatMap(service -> service.slot(proc));
+    return slot.isEmpty()
+        || world.get().members().isServing(slot.get())
+        || world.get().members().failure(slot.get()).isPresent();
   }
 }

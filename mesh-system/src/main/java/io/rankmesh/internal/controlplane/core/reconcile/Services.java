@@ -261,19 +261,11 @@ public final class Services {
   /** Sends each host of a service its plan, if that has changed. */
   private void sendPlans() {
     Map<HostNode, Effect.PlanServices> next = new LinkedHashMap<>();
-    state
-        .hosts()
-        .declarations()
-        .values()
-        .forEach(
-            hosts ->
-                hosts
-                    .keySet()
-                    .forEach(
-                        host ->
-                            next.put(
-                                host,
-                                new Effect.PlanServices(host, new HashMap<>(), new HashSet<>()))));
+    for (Map<HostNode, ServiceReport> hosts : state.hosts().declarations().values()) {
+      for (HostNode host : hosts.keySet()) {
+        next.put(host, new Effect.PlanServices(host, new HashMap<>(), new HashSet<>()));
+      }
+    }
     for (WorldState world : state.services()) {
       for (HostNode host : world.members().hosts().toList()) {
         Effect.PlanServices plan = requireNonNull(next.get(host));
@@ -297,18 +289,15 @@ public final class Services {
 
   /** Returns the ranks whose next proc will be on the host, or is starting there. */
   private static RankSet arriving(WorldState world, HostNode host) {
-    return RankSet.of(
-        world.hosts().rankOf(host).stream()
-            .flatMapToInt(
-                own ->
-                    IntStream.concat(
-                        world.goal().reservedOn(own).stream(),
-                        world.ranks().on(own).stream()
-                            .filter(
-                                slot ->
-                                    !slot.hasProcess()
-                                        || slot.state() instanceof RankState.Starting)
-                            .mapToInt(ProcSlot::rank))));
+    Optional<Integer> own = world.hosts().rankOf(host);
+    if (own.isEmpty()) {
+      return RankSet.none();
+    }
+    IntStream starting =
+        world.ranks().on(own.get()).stream()
+            .filter(slot -> !slot.hasProcess() || slot.state() instanceof RankState.Starting)
+            .mapToInt(ProcSlot::rank);
+    return RankSet.of(IntStream.concat(world.goal().reservedOn(own.get()).stream(), starting));
   }
 
   /**
@@ -325,7 +314,7 @@ public final class Services {
         report.serving().isEmpty()
             && (!report.failing().isEmpty()
                 || isReleaseOnTrial(world, host)
-                || (report.hasPreparation() && !moves.isSettled()));
+                || (report.hasPreparation() && !moves.isMembershipStable()));
     return state.hosts().isUsable(host, world)
         && !isUnproven
         && !members.isSuspect(host)
