@@ -54,6 +54,9 @@ abstract class Application {
   /** Begins to restart both writers of a kind. */
   abstract void restart(Kind kind);
 
+  /** Lets all moves after a join begin, although the paused database lets none of them finish. */
+  void hurryMoves() {}
+
   /** Returns whether the orderly stop of this many writers of a kind has begun. */
   abstract boolean areStopping(Kind kind, int count);
 

@@ -55,6 +55,16 @@ final class ServiceApplication extends Application {
     Mesh.get(sender()).admin().restart(SliceName.parse(kind.name()));
   }
 
+  /** A new node gets one rank at a time, but a requested restart makes a planned move urgent. */
+  @Override
+  void hurryMoves() {
+    Waiting.until(
+        "the first move", () -> Stream.of(Kind.values()).anyMatch(kind -> areStopping(kind, 1)));
+    for (Kind kind : Kind.values()) {
+      Mesh.get(sender()).admin().restart(SliceName.parse(kind.name() + "[0]"));
+    }
+  }
+
   @Override
   boolean areStopping(Kind kind, int count) {
     var statuses = Waiting.get(services.get(kind).status()).statuses().values();

@@ -87,6 +87,9 @@ class StoredWritesTest {
 
   private void scale(Application application, Load load, int nodes) {
     application.scaleTo(nodes);
+    if (nodes > 1) {
+      application.hurryMoves();
+    }
     awaitStopping(application, 1);
     load.sendBatch();
   }
