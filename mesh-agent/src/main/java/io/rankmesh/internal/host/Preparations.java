@@ -208,7 +208,7 @@ final class Preparations {
     Threads.startWhenPossible(thread::start);
   }
 
-  /** The preparation of one rank, and then its value. */
+  /** Tracks the preparation of one rank, and holds its value until that is closed. */
   static final class Task {
     private final ProcId rank;
     private final Callable<?> load;

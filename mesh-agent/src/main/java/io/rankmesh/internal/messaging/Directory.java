@@ -8,7 +8,7 @@ import java.util.Optional;
 public interface Directory {
   Location locate(ActorId member);
 
-  /** Returns a value that stays equal while no location changes, and no member may come back. */
+  /** Returns a key under which callers may cache locations; empty if they must not. */
   default Optional<?> version() {
     return Optional.empty();
   }

@@ -149,7 +149,7 @@ public record ServiceMembers(HostPool pool, WorldState world) {
         host.node(), RankSet.of(ranks), on(host).orElseThrow().failed().error());
   }
 
-  /** Returns what has failed, and then what is still loading. */
+  /** Lists the stuck members, the failed starts and the loads in progress, in that order. */
   public Stream<WorldCause> causes() {
     return Stream.of(
             slots().flatMap(slot -> whyStuck(slot).stream()),
