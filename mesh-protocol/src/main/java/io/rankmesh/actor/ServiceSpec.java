@@ -9,6 +9,7 @@ import akka.japi.function.Function2;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -29,8 +30,12 @@ public final class ServiceSpec<M> {
   /** The most ranks of a service. A single node must be able to run all of them. */
   private static final int MAX_RANKS = 10_000;
 
+  /** Long enough to start two replicas one after the other, if they need no preparation. */
+  private static final Duration LEAVE_TIMEOUT_OF_REPLICAS = Duration.ofSeconds(10);
+
   private final WorldId id;
   private final Shape shape;
+  private final Optional<String> replicas;
   private final Class<M> messages;
   private final Optional<Preparation<?>> preparation;
   private final Function2<SpawnContext, Optional<?>, Behavior<M>> behavior;
@@ -39,6 +44,7 @@ public final class ServiceSpec<M> {
   private ServiceSpec(
       WorldId id,
       Shape shape,
+      Optional<String> replicas,
       Class<M> messages,
       Optional<Preparation<?>> preparation,
       Function2<SpawnContext, Optional<?>, Behavior<M>> behavior,
@@ -55,6 +61,7 @@ public final class ServiceSpec<M> {
     }
     this.id = id;
     this.shape = shape;
+    this.replicas = replicas;
     this.messages = requireNonNull(messages, "messages");
     this.preparation = preparation;
     this.behavior = behavior;
@@ -77,6 +84,7 @@ public final class ServiceSpec<M> {
     return new ServiceSpec<>(
         new WorldId(name),
         Shape.parse(shape),
+        Optional.empty(),
         messages,
         Optional.empty(),
         (spawn, none) -> behavior.apply(spawn),
@@ -104,6 +112,7 @@ public final class ServiceSpec<M> {
     return new ServiceSpec<>(
         new WorldId(name),
         Shape.parse(shape),
+        Optional.empty(),
         messages,
         Optional.of(preparation),
         (spawn, value) -> behavior.apply(spawn, (P) value.orElseThrow()),
@@ -124,10 +133,40 @@ public final class ServiceSpec<M> {
     return new ServiceSpec<>(
         id,
         shape,
+        replicas,
         messages,
         preparation,
         behavior,
         Optional.of(requireNonNull(message, "message")));
+  }
+
+  /**
+   * Returns a copy in which one dimension of the shape holds replicas. The ranks that differ only
+   * in that dimension form a <em>shard</em>, so {@code shard=3,replica=2} has three shards of two.
+   *
+   * <ul>
+   *   <li>The ranks spread over all nodes, and the replicas of a shard run on different ones if
+   *       there are enough.
+   *   <li>A planned move or restart of a shard's last serving replica waits for another one that is
+   *       on its way. A node that shuts down waits for that up to its {@link #leaveTimeout}.
+   *   <li>{@code ActorMesh.forKey} selects a shard, and {@code Ask.asReplicaRead} asks one replica
+   *       of each.
+   * </ul>
+   *
+   * <p>The mesh copies no state between replicas. Each member loads its shard, which is {@code
+   * spawn.point().without(dimension)}, and must follow the changes to it.
+   *
+   * @param dimension the same on all nodes, like the shape
+   * @throws IllegalArgumentException if the shape does not have the dimension
+   */
+  public ServiceSpec<M> withReplicas(String dimension) {
+    if (shape.dimensions().stream().noneMatch(each -> each.name().equals(dimension))) {
+      throw new IllegalArgumentException(
+          "service %s: its shape %s has no dimension %s for the replicas; add one, such as %s=2"
+              .formatted(id, shape, dimension, dimension));
+    }
+    return new ServiceSpec<>(
+        id, shape, Optional.of(dimension), messages, preparation, behavior, stopMessage);
   }
 
   /** Returns the name of the service's world, which is also the name of each member. */
@@ -137,6 +176,21 @@ public final class ServiceSpec<M> {
 
   public Shape shape() {
     return shape;
+  }
+
+  /** Returns the name of the dimension that holds replicas, if there is one. */
+  public Optional<String> replicas() {
+    return replicas;
+  }
+
+  /**
+   * Returns how long a node that shuts down keeps serving while its ranks move: the time that the
+   * preparation states, or else 10 s with replicas, or else zero.
+   */
+  public Duration leaveTimeout() {
+    return preparation
+        .map(Preparation::leaveTimeout)
+        .orElse(replicas.isPresent() ? LEAVE_TIMEOUT_OF_REPLICAS : Duration.ZERO);
   }
 
   public Class<M> messages() {

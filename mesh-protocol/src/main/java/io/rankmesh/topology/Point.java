@@ -42,6 +42,22 @@ public record Point(Shape shape, int rank) {
     return shape.dimensions().stream().mapToInt(each -> coordinate(each.name())).toArray();
   }
 
+  /**
+   * Returns the point with the same coordinates in the shape {@linkplain Shape#without without} a
+   * dimension. Without the dimension of a service's replicas, that is the rank's shard.
+   *
+   * @throws IllegalArgumentException if the shape does not have the dimension
+   */
+  public Point without(String dimension) {
+    int others = 0;
+    for (Dimension each : shape.dimensions()) {
+      if (!each.name().equals(dimension)) {
+        others = others * each.size() + coordinate(each.name());
+      }
+    }
+    return new Point(shape.without(dimension), others);
+  }
+
   @Override
   public String toString() {
     return shape.dimensions().stream()

@@ -115,6 +115,20 @@ public final class Shape {
   }
 
   /**
+   * Returns the shape with all other dimensions. If there are none, it has a single rank.
+   *
+   * @throws IllegalArgumentException if this shape does not have the dimension
+   */
+  public Shape without(String dimension) {
+    List<Dimension> others =
+        dimensions.stream().filter(each -> !each.name().equals(dimension)).toList();
+    if (others.size() == dimensions.size()) {
+      throw new IllegalArgumentException(this + " has no dimension " + dimension);
+    }
+    return others.isEmpty() ? of(1) : of(others);
+  }
+
+  /**
    * Returns the rank that a key selects: the CRC-32 of the key's UTF-8 bytes, modulo the {@link
    * #size}. The result is the same in every JVM and in every version of this library.
    */

@@ -13,6 +13,7 @@ import io.rankmesh.internal.proc.MemberSetup;
 import io.rankmesh.internal.proc.MemberSetup.State;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.host.ServiceLayout;
 import io.rankmesh.protocol.host.ServiceReport;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
@@ -225,7 +226,7 @@ public final class HostedServices {
             }
           });
       return new ServiceReport(
-          spec.shape(),
+          new ServiceLayout(spec.shape(), spec.replicas()),
           spec.preparation().map(Preparation::leaveTimeout),
           ready.isDone(),
           ahead.keySet().stream()

@@ -8,7 +8,6 @@ import akka.actor.typed.javadsl.AskPattern;
 import akka.cluster.Cluster;
 import akka.cluster.MemberStatus;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.actor.Preparation;
 import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.downing.ClusterState;
@@ -22,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays the shutdown of a node while other nodes prepare the ranks of its services. The wait has a
- * phase of its own, before all of Akka's, so the application is still running, and the other phases
- * keep their timeouts.
+ * Delays the shutdown of a node while other nodes take over the ranks of its services. The wait has
+ * a phase of its own, before all of Akka's, so the application is still running, and the other
+ * phases keep their timeouts.
  */
 final class PreparedLeave {
   private static final Logger LOG = LoggerFactory.getLogger(PreparedLeave.class);
@@ -52,19 +51,19 @@ final class PreparedLeave {
   }
 
   /**
-   * Lets the shutdown wait for a service, if that has a preparation. The longest timeout of all
+   * Lets the shutdown wait for a service, if that has a leave timeout. The longest timeout of all
    * services applies.
    *
    * @throws IllegalArgumentException if the application has removed the phase from the order
    */
   synchronized void add(ServiceSpec<?> service) {
-    Duration own = service.preparation().map(Preparation::leaveTimeout).orElse(Duration.ZERO);
+    Duration own = service.leaveTimeout();
     if (own.compareTo(timeout) <= 0) {
       return;
     }
     if (!system.settings().config().getStringList(ORDER).contains(PHASE)) {
       throw new IllegalArgumentException(
-          "service %s: a node that leaves could not wait for its preparation; add %s to %s"
+          "service %s: a node that leaves could not wait for its ranks to move; add %s to %s"
               .formatted(service.id(), PHASE, ORDER));
     }
     if (timeout.isZero()) {
@@ -76,7 +75,7 @@ final class PreparedLeave {
   private synchronized CompletableFuture<Done> await() {
     long seconds = timeout.toSeconds();
     LOG.info(
-        "this node keeps serving for up to {} s, while other nodes prepare its ranks", seconds);
+        "this node keeps serving for up to {} s, while other nodes take over its ranks", seconds);
     CompletableFuture<Done> over = new CompletableFuture<>();
     poll(over);
     return Background.onTimeout(
@@ -84,7 +83,7 @@ final class PreparedLeave {
         timeout,
         () -> {
           LOG.warn(
-              "other nodes have not prepared all ranks of this one within {} s, so these are down until they have; see the logs of those nodes, or raise the preparation's leaveTimeout",
+              "other nodes have not taken over all ranks of this one within {} s, so these are down until they have; see the logs of those nodes, or give the service a preparation with a longer leaveTimeout",
               seconds);
           over.complete(Done.getInstance());
         });

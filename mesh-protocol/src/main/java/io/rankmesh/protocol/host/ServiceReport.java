@@ -1,6 +1,5 @@
 package io.rankmesh.protocol.host;
 
-import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -10,7 +9,7 @@ import java.util.Set;
  * The state of a service on one host. Each announcement of the host repeats all of it, so the
  * control plane stores none of it. A member that is neither serving nor failing is loading.
  *
- * @param shape the shape that the host has declared
+ * @param layout what the host has declared
  * @param leaveTimeout present if the declaration has a preparation
  * @param isReady whether a {@link HostMessage.ServicePlan} has ever called the host ready
  * @param prepared the ranks whose prepared values wait for their members
@@ -20,7 +19,7 @@ import java.util.Set;
  * @param stuck what each member is doing that has not stopped, even after an interrupt
  */
 public record ServiceReport(
-    Shape shape,
+    ServiceLayout layout,
     Optional<Duration> leaveTimeout,
     boolean isReady,
     Set<Integer> prepared,

@@ -7,6 +7,7 @@ import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.ServiceLayout;
 import io.rankmesh.protocol.host.ServiceReport;
 import io.rankmesh.protocol.host.ServiceReport.FailedStarts;
 import io.rankmesh.topology.ProcId;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,6 +42,7 @@ final class ServiceHosts {
   private final Map<String, Map<WorldId, ServiceReport>> reported = new HashMap<>();
   private final Map<ProcId, String> blocked = new HashMap<>();
 
+  Predicate<String> hasReplicas = node -> false;
   boolean hasPreparation;
   boolean awaitsDownedHosts;
   boolean isSettling;
@@ -175,7 +178,7 @@ final class ServiceHosts {
             .filter(rank -> failures.contains(id.proc(rank)))
             .collect(Collectors.toSet());
     return new ServiceReport(
-        shape,
+        new ServiceLayout(shape, Optional.of("replica").filter(any -> hasReplicas.test(node))),
         Optional.of(Duration.ofMinutes(1)).filter(any -> hasPreparation),
         isReady(node, id),
         prepared,

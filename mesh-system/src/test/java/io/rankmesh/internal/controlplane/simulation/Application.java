@@ -1,6 +1,6 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.topology.Shape;
+import io.rankmesh.protocol.host.ServiceLayout;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ final class Application {
 
   private final Mesh mesh;
 
-  record Service(WorldId id, Shape shape, boolean hasPreparation) {}
+  record Service(WorldId id, ServiceLayout layout, boolean hasPreparation) {}
 
   Application(Mesh mesh) {
     this.mesh = mesh;

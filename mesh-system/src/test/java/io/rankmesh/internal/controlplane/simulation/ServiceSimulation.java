@@ -2,9 +2,12 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.protocol.host.ServiceLayout;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * One random history of services: nodes join, leave and are updated, while loads fail and faults
@@ -15,6 +18,10 @@ final class ServiceSimulation {
   private static final long QUIET = 80_000;
 
   private static final long SETTLING_MOST = 900_000;
+
+  private static final List<String> SHAPES =
+      List.of(
+          "part=1", "part=3", "part=7", "host=3,slot=2", "shard=3,replica=2", "replica=3,shard=2");
 
   final Mesh mesh;
   private final VirtualClock clock;
@@ -33,9 +40,11 @@ final class ServiceSimulation {
     this.operator = new Operator(mesh);
     this.subscriber = new EventChecker(mesh, Times.RENEWAL);
     for (String name : List.of("a", "b", "c").subList(0, (int) clock.between(1, 3))) {
-      Shape shape = Shape.parse(clock.any(List.of("part=1", "part=3", "part=7", "host=3,slot=2")));
+      String shape = clock.any(SHAPES);
+      ServiceLayout layout =
+          new ServiceLayout(Shape.parse(shape), Optional.of("replica").filter(shape::contains));
       application.services.add(
-          new Application.Service(new WorldId(name), shape, clock.chance(0.7)));
+          new Application.Service(new WorldId(name), layout, clock.chance(0.7)));
     }
     application.healsAt = clock.between(60_000, 200_000);
     application.flakiness = clock.any(List.of(0.0, 0.05, 0.2));
@@ -127,7 +136,7 @@ final class ServiceSimulation {
     subscriber.agreesWith(worlds);
     for (WorldSnapshot world : worlds) {
       check(world.status() instanceof WorldStatus.Live, "not live: %s", world);
-      int serving = hosts().stream().mapToInt(host -> serving(host, world)).sum();
+      int serving = hosts().stream().mapToInt(host -> serving(host, world).size()).sum();
       check(serving == world.shape().size(), "%s ranks serve in %s", serving, world);
       for (SimulatedHost host : hosts()) {
         check(
@@ -141,17 +150,30 @@ final class ServiceSimulation {
     }
   }
 
-  /** Checks that no move would even out the ranks of the service, or those of all services. */
+  /**
+   * Checks that no move would even out the ranks of a shard, of the service, or of all services.
+   */
   private void checkBalance(WorldSnapshot world, SimulatedHost from, SimulatedHost to) {
-    int perHost = world.shape().size() / world.shape().dimensions().get(0).size();
-    int surplus = serving(from, world) - serving(to, world);
-    boolean isSpread = surplus < 2 || serving(from, world) <= perHost;
+    ServiceLayout layout = ServiceLayout.of(world.shape(), world.labels());
+    for (int shard = 0; shard < layout.shards().size(); shard++) {
+      long here = layout.ranksOf(shard).filter(serving(from, world)::contains).count();
+      long there = layout.ranksOf(shard).filter(serving(to, world)::contains).count();
+      check(
+          here - there < 2,
+          "replicas share a host: %s, but %s has %s",
+          from.procs(),
+          to,
+          to.procs());
+    }
+    int perHost = world.shape().size() / layout.maxHosts();
+    int surplus = serving(from, world).size() - serving(to, world).size();
+    boolean isSpread = surplus < 2 || serving(from, world).size() <= perHost;
     boolean isLevel = surplus <= 0 || surplus >= from.procs().size() - to.procs().size();
     check(isSpread && isLevel, "not balanced: %s, but %s has %s", from.procs(), to, to.procs());
   }
 
-  private static int serving(SimulatedHost host, WorldSnapshot world) {
-    return host.services.report().get(world.world()).serving().size();
+  private static Set<Integer> serving(SimulatedHost host, WorldSnapshot world) {
+    return host.services.report().get(world.world()).serving();
   }
 
   private List<SimulatedHost> hosts() {

@@ -25,7 +25,8 @@ class ServiceSimulationTest {
       runSeeds(SEED, 1);
       return;
     }
-    assertThat(runSeeds(0, SCHEDULES)).contains("prepared switch", "preparation failed");
+    assertThat(runSeeds(0, SCHEDULES))
+        .contains("prepared switch", "replica switch", "preparation failed");
   }
 
   @Test

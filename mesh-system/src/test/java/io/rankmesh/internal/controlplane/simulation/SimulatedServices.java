@@ -98,7 +98,12 @@ final class SimulatedServices {
 
   void leave() {
     if (phase == Phase.UP) {
-      boolean waits = services.values().stream().anyMatch(service -> service.spec.hasPreparation());
+      boolean waits =
+          services.values().stream()
+              .anyMatch(
+                  service ->
+                      service.spec.hasPreparation()
+                          || service.spec.layout().replicas().isPresent());
       enter(waits ? Phase.ABOUT_TO_LEAVE : Phase.LEAVING, "on request");
     }
   }
@@ -243,7 +248,7 @@ final class SimulatedServices {
       Set<Integer> failing = ranks(members, State.FAILING);
       failing.forEach(this::fail);
       return new ServiceReport(
-          spec.shape(),
+          spec.layout(),
           Optional.of(Duration.ofMillis(LEAVE_TIMEOUT)).filter(any -> spec.hasPreparation()),
           isReady,
           ranks(ahead, State.LOADED),

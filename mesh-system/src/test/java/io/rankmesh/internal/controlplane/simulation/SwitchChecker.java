@@ -1,6 +1,7 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.host.HostMessage;
@@ -8,9 +9,11 @@ import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ServiceReport;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,7 +22,8 @@ import java.util.function.Predicate;
 
 /**
  * Checks that one control plane stops a serving member only after it has heard that the rank is
- * prepared. It looks at each decision at once, because its effect may wait long for the store.
+ * prepared, and not while it is the last of its shard and another replica is on its way. It looks
+ * at each decision at once, because its effect may wait long for the store.
  */
 final class SwitchChecker {
   private final Mesh mesh;
@@ -55,18 +59,39 @@ final class SwitchChecker {
     for (SimulatedProc proc : mesh.runningProcs()) {
       if (is(proc, RankState::isActive)) {
         active.add(proc);
-      } else if (active.remove(proc)
-          && is(proc, RankState.Stopping.class::isInstance)
-          && mustBePrepared(proc)) {
-        Optional<HostNode> target =
-            state().world(proc.id().world()).orElseThrow().hosts().next(proc.rank());
-        mesh.checker.check(
-            target.filter(host -> hasReported(host, proc, ServiceReport::prepared)).isPresent(),
-            "%s is stopped before %s has prepared it",
-            proc,
-            target.map(HostNode::node).orElse("any host"));
-        mesh.seen.add("prepared switch");
+      } else if (active.remove(proc) && is(proc, RankState.Stopping.class::isInstance)) {
+        if (mustBePrepared(proc)) {
+          checkPreparation(proc);
+        }
+        if (couldKeepServing(proc)) {
+          checkReplicas(proc);
+        }
       }
+    }
+  }
+
+  private void checkPreparation(SimulatedProc proc) {
+    Optional<HostNode> target =
+        state().world(proc.id().world()).orElseThrow().hosts().next(proc.rank());
+    mesh.checker.check(
+        target.filter(host -> hasReported(host, proc, ServiceReport::prepared)).isPresent(),
+        "%s is stopped before %s has prepared it",
+        proc,
+        target.map(HostNode::node).orElse("any host"));
+    mesh.seen.add("prepared switch");
+  }
+
+  private void checkReplicas(SimulatedProc proc) {
+    WorldState world = state().world(proc.id().world()).orElseThrow();
+    List<ProcSlot> others =
+        world.ranks().get(RankSet.of(world.layout().otherReplicas(proc.rank())));
+    if (others.stream().anyMatch(world.members()::isServing)) {
+      mesh.seen.add("replica switch");
+    } else {
+      mesh.checker.check(
+          others.stream().allMatch(world.members()::isFailing),
+          "%s is stopped, although it is the last replica that serves",
+          proc);
     }
   }
 
@@ -84,16 +109,20 @@ final class SwitchChecker {
   }
 
   private boolean mustBePrepared(SimulatedProc proc) {
-    return hasReported(
-            proc.host.id, proc, report -> report.hasPreparation() ? report.serving() : Set.of())
-        && !proc.host.services.hasStoppedWaiting()
-        && !state().hosts().drains().getOrDefault(proc.host.id, false) // a forced drain
+    return couldKeepServing(proc)
+        && heard.get(proc.host.id).get(proc.id().world()).hasPreparation()
         && !mesh.checker.restarted.contains(proc.start);
+  }
+
+  private boolean couldKeepServing(SimulatedProc proc) {
+    return hasReported(proc.host.id, proc, ServiceReport::serving)
+        && !proc.host.services.hasStoppedWaiting()
+        && !state().hosts().drains().getOrDefault(proc.host.id, false); // a forced drain
   }
 
   private boolean hasReported(
       HostNode host, SimulatedProc proc, Function<ServiceReport, Set<Integer>> ranks) {
-    return heard.containsKey(host)
+    return heard.getOrDefault(host, Map.of()).containsKey(proc.id().world())
         && ranks.apply(heard.get(host).get(proc.id().world())).contains(proc.rank());
   }
 

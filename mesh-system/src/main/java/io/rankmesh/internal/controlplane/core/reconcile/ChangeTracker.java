@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Decides when the requested restarts and moves of a world are complete or have failed. An outcome
@@ -204,7 +205,10 @@ public record ChangeTracker(MeshState state) {
     } else if (world.queue().readyToStart().contains(slot.rank())) {
       return slot.proc() + ": waiting for other procs to stop";
     }
-    String doing = slot.state() instanceof Running ? "waiting to stop" : slot.state().doing();
+    String doing =
+        world.members().awaitsReplica(slot, Set.of())
+            ? "waiting until another replica of its shard serves"
+            : slot.state() instanceof Running ? "waiting to stop" : slot.state().doing();
     return slot.proc()
         + ": "
         + world

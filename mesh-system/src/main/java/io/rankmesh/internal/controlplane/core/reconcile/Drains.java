@@ -125,7 +125,6 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
    * Returns new hosts for the ranks of a draining host; none unless the world restarts lost ranks.
    */
   private Map<Integer, Target> plan(WorldState world, List<ProcSlot> slots, HostNode from) {
-
     return world.respawns()
         ? Placement.ofMove(state, world, slots, host -> !host.equals(from))
         : Map.of();

@@ -145,7 +145,6 @@ final class Placement {
 
   private boolean placeAnywhere(int rank, Predicate<HostNode> isPermitted) {
     for (HostNode host : candidates()) {
-
       if (isPermitted.test(host)
           && hostRankOf(host).filter(index -> !hasRoom(index, rank)).isEmpty()) {
         add(rank, host);

@@ -13,11 +13,12 @@ import io.rankmesh.protocol.system.Change;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -32,7 +33,8 @@ import java.util.function.Predicate;
  * </ol>
  *
  * <p>An urgent move switches as soon as it is prepared. The others wait until membership is stable,
- * and switch a few at a time.
+ * and switch a few at a time. Either kind waits for another replica if it would stop the last one
+ * of a shard.
  */
 public final class ServiceMoves {
   /** How many ranks may switch at a time: two or, as in Cluster Sharding, a tenth of all. */
@@ -143,6 +145,7 @@ public final class ServiceMoves {
     if (isMembershipStable()) {
       // A requested move may still fail, so nothing makes up for it yet.
       List<WorldState> free = services.stream().filter(world -> !hasRequestedMove(world)).toList();
+      free.forEach(world -> move(world, placement.apply(world).separateReplicas()));
       free.forEach(world -> move(world, placement.apply(world).spread()));
       free.forEach(world -> move(world, placement.apply(world).level()));
     }
@@ -185,20 +188,21 @@ public final class ServiceMoves {
     int limit = Math.max(MIN_SWITCHES, ranks / RANKS_PER_SWITCH);
     int before = switching.size();
     for (WorldState world : services) {
-      List<ProcSlot> due = new ArrayList<>();
+      Set<Integer> due = new HashSet<>();
       for (ProcSlot slot : world.ranks().get(world.queue().readyToStop().toSet())) {
-        if (world.members().awaitedPreparation(slot).isPresent()) {
+        if (world.members().awaitedPreparation(slot).isPresent()
+            || world.members().awaitsReplica(slot, due)) {
           continue;
         }
         HostNode next = world.hosts().next(slot.rank()).orElseThrow();
         if (!world.goal().isMoving(slot.rank()) || isUrgent(world, slot)) {
-          due.add(slot);
+          due.add(slot.rank());
         } else if (switching.size() < limit && maySwitch(world, slot, next)) {
           switching.put(slot.proc(), next);
-          due.add(slot);
+          due.add(slot.rank());
         }
       }
-      launcher.stop(world, due);
+      launcher.stop(world, world.ranks().get(RankSet.of(due)));
     }
     if (switching.size() > before) {
       state.emit(

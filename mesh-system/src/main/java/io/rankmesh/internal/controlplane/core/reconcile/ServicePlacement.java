@@ -7,6 +7,7 @@ import io.rankmesh.internal.controlplane.core.state.ServiceMembers;
 import io.rankmesh.internal.controlplane.core.state.WorldHosts;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.ServiceLayout;
 import io.rankmesh.protocol.host.ServiceReport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,11 +29,14 @@ import java.util.stream.Stream;
 /**
  * Selects hosts for the ranks of one service. It changes nothing, and each instance makes one plan.
  * A moving rank counts toward the load of its new host, so a plan builds on the moves in progress.
+ *
+ * <p>Keeping the replicas of a shard apart comes before an even load.
  */
 final class ServicePlacement {
   private final HostPool pool;
   private final WorldState world;
   private final ServiceMembers members;
+  private final ServiceLayout layout;
 
   private final List<HostNode> hosts;
   private final Set<HostNode> avoided;
@@ -55,6 +60,7 @@ final class ServicePlacement {
     this.pool = state.hosts();
     this.world = world;
     this.members = world.members();
+    this.layout = world.layout();
     this.totals = totals;
     this.hosts =
         Stream.concat(world.hosts().byRank().values().stream(), pool.spareFor(world))
@@ -80,15 +86,15 @@ final class ServicePlacement {
 
   /**
    * Places ranks that must start. Each keeps its host if it can, and takes one on which it has
-   * failed only if it must.
+   * failed only if it must. Going shard by shard gives all hosts an even load.
    */
   Map<Integer, HostNode> place(Collection<Integer> ranks) {
-    for (int rank : ranks) {
+    for (int rank : ranks.stream().sorted(Comparator.comparingInt(layout::shardOf)).toList()) {
       Optional<HostNode> own = hostOf(rank);
       own.filter(host -> members.accepts(host, rank))
-          .or(() -> best(host -> members.accepts(host, rank)))
+          .or(() -> best(rank, host -> members.accepts(host, rank)))
           .or(() -> own.filter(hosts::contains))
-          .or(() -> best(any -> true))
+          .or(() -> best(rank, any -> true))
           .ifPresent(host -> assign(rank, host));
     }
     return plan;
@@ -98,10 +104,12 @@ final class ServicePlacement {
   Map<Integer, HostNode> evacuate(Collection<ProcSlot> slots, Predicate<HostNode> isPermitted) {
     for (ProcSlot slot : slots) {
       int rank = slot.rank();
-      best(host ->
-              members.accepts(host, rank)
-                  && isPermitted.test(host)
-                  && !world.hosts().of(slot).equals(Optional.of(host)))
+      best(
+              rank,
+              host ->
+                  members.accepts(host, rank)
+                      && isPermitted.test(host)
+                      && !world.hosts().of(slot).equals(Optional.of(host)))
           .ifPresent(host -> assign(rank, host));
     }
     return plan;
@@ -111,15 +119,24 @@ final class ServicePlacement {
    * Prefers the newest version, so that an update moves each rank once. A prepared rank is large
    * and moves without an outage, so it rather moves again than burden a host that has its share.
    */
-  private Optional<HostNode> best(Predicate<HostNode> isPermitted) {
+  private Optional<HostNode> best(int rank, Predicate<HostNode> isPermitted) {
     return hosts.stream()
         .filter(isPermitted)
         .min(
             Comparator.<HostNode, Boolean>comparing(avoided::contains)
+                .thenComparingLong(host -> replicasOn(host, rank))
                 .thenComparing(
                     host -> members.on(host, ServiceReport::hasPreparation) && hasItsShare(host))
                 .thenComparing(pool.newestFirst())
                 .thenComparing(fillingOrder()));
+  }
+
+  /** Returns how many other replicas of a rank's shard are on a host, or will be. */
+  private long replicasOn(HostNode host, int rank) {
+    return layout
+        .otherReplicas(rank)
+        .filter(other -> hostOf(other).equals(Optional.of(host)))
+        .count();
   }
 
   private boolean hasItsShare(HostNode host) {
@@ -228,6 +245,30 @@ final class ServicePlacement {
     return isUniform ? hosts.stream().filter(host -> !avoided.contains(host)).toList() : List.of();
   }
 
+  /**
+   * Moves replicas that share a host to hosts with fewer of their shard. Unlike the balancing, this
+   * does not wait for the end of an update, because a crash would take the whole shard down.
+   */
+  Map<Integer, HostNode> separateReplicas() {
+    for (HostNode from : layout.replicas().isPresent() ? hosts : List.<HostNode>of()) {
+      for (int rank : List.copyOf(movable(from))) {
+        long shared = replicasOn(from, rank);
+        if (shared > 0) {
+          best(rank, to -> replicasOn(to, rank) < shared && mayTake(to, from, rank))
+              .ifPresent(to -> assign(rank, to));
+        }
+      }
+    }
+    return plan;
+  }
+
+  /** Returns false for a host that has just failed, or is of a release that can't start members. */
+  private boolean mayTake(HostNode to, HostNode from, int rank) {
+    return members.accepts(to, rank)
+        && !avoided.contains(to)
+        && (!members.isSuspect(to) || pool.haveSameVersion(to, from));
+  }
+
   /** Relieves the hosts that have more ranks of the service than its shape gives them. */
   Map<Integer, HostNode> spread() {
     List<HostNode> peers = peers();
@@ -269,15 +310,21 @@ final class ServicePlacement {
     return plan;
   }
 
-  /** Moves up to this many serving ranks. Returns false if there is none to move. */
+  /**
+   * Moves up to this many serving ranks, but none to a host with more replicas of its shard.
+   * Returns false if there is none to move.
+   */
   private boolean move(int count, HostNode from, HostNode to) {
-    List<Integer> ranks =
-        movable(from).stream().filter(rank -> members.accepts(to, rank)).limit(count).toList();
-    for (int rank : ranks) {
-      movable(from).remove(rank);
-      assign(rank, to);
+    int moved = 0;
+    for (Iterator<Integer> ranks = movable(from).iterator(); ranks.hasNext() && moved < count; ) {
+      int rank = ranks.next();
+      if (members.accepts(to, rank) && replicasOn(to, rank) <= replicasOn(from, rank)) {
+        ranks.remove();
+        assign(rank, to);
+        moved++;
+      }
     }
-    return !ranks.isEmpty();
+    return moved > 0;
   }
 
   /**
@@ -300,6 +347,9 @@ final class ServicePlacement {
   }
 
   private Optional<HostNode> hostOf(int rank) {
+    if (plan.containsKey(rank)) {
+      return Optional.of(plan.get(rank));
+    }
     return world
         .ranks()
         .get(rank)

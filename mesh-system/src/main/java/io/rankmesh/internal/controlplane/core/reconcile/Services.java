@@ -15,12 +15,12 @@ import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ServiceLayout;
 import io.rankmesh.protocol.host.ServiceReport;
 import io.rankmesh.protocol.system.SystemMessage.StopScope;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldUid;
 import java.time.Duration;
@@ -160,27 +160,26 @@ public final class Services {
         .forEach(
             (service, hosts) -> {
               if (!exists(service) && !state.isStopping(service)) {
-                create(service, hosts.values().stream().map(ServiceReport::shape).toList(), now);
+                create(service, hosts.values().stream().map(ServiceReport::layout).toList(), now);
               }
             });
   }
 
   /**
-   * Creates a service with the shape that most hosts have declared. First waits briefly for further
-   * declarations, so that its ranks need not move right after their start.
+   * Creates a service with the layout that most hosts have declared. First waits briefly for
+   * further declarations, so that its ranks need not move right after their start.
    */
-  private void create(WorldId service, Collection<Shape> declared, Instant now) {
-    Shape shape =
+  private void create(WorldId service, Collection<ServiceLayout> declared, Instant now) {
+    ServiceLayout layout =
         declared.stream()
             .distinct()
             .max(Comparator.comparingInt(each -> Collections.frequency(declared, each)))
             .orElseThrow();
-    int hosts = shape.dimensions().get(0).size();
     Duration soFar = waited.getOrDefault(service, Duration.ZERO);
     boolean awaitsHosts =
-        soFar.isZero() && declared.size() < Math.min(hosts, state.hosts().all().size());
+        soFar.isZero() && declared.size() < Math.min(layout.maxHosts(), state.hosts().all().size());
     if (!awaitsHosts && !mayStillRun(service, soFar)) {
-      admission.upsert(request(service, shape, shape.size() / hosts, now), now);
+      admission.upsert(request(service, layout, now), now);
     } else if (!waited.containsKey(service)) {
       await(service, Duration.ZERO);
     }
@@ -212,14 +211,14 @@ public final class Services {
   }
 
   /** Returns the request for a world that no restart limit ends, and that is never evicted. */
-  private WorldRequest request(WorldId service, Shape shape, int procsPerHost, Instant now) {
+  private WorldRequest request(WorldId service, ServiceLayout layout, Instant now) {
     return new WorldRequest(
         new WorldUid(state.epoch().value() + "-" + state.nextNumber(now)),
         service,
-        shape,
-        procsPerHost,
+        layout.shape(),
+        layout.shape().size() / layout.maxHosts(),
         new Environment.Service(),
-        Environment.Service.LABEL,
+        layout.labels(),
         Labels.none(),
         new WorldRequest.Recovery.Respawn(Integer.MAX_VALUE, state.limits().retry(), false),
         WorldRequest.ProcLifecycle.DETACHED,
@@ -346,12 +345,15 @@ public final class Services {
   }
 
   /**
-   * Returns whether a leaving host serves a prepared rank, and another host stays. That host may
-   * yet recover from any failure.
+   * Returns whether a leaving host serves a rank with a preparation or replicas, and another host
+   * stays. That host may yet recover from any failure.
    */
   public boolean gainsByWaiting(HostNode host) {
     return state.services().stream()
-        .filter(world -> world.members().on(host, ServiceReport::hasPreparation))
+        .filter(
+            world ->
+                world.members().on(host, ServiceReport::hasPreparation)
+                    || world.layout().replicas().isPresent())
         .filter(
             world ->
                 !unannounced.isEmpty()

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -18,10 +19,10 @@ import java.util.stream.Stream;
  * What the hosts have reported about the members of one service. It is empty for any other world.
  */
 public record ServiceMembers(HostPool pool, WorldState world) {
-  /** Returns the report of a host that has declared the service with its running shape. */
+  /** Returns the report of a host that has declared the service with its running layout. */
   public Optional<ServiceReport> on(HostNode host) {
     return Optional.ofNullable(declarations().get(host))
-        .filter(report -> report.shape().equals(world.shape()));
+        .filter(report -> report.layout().equals(world.layout()));
   }
 
   /** Returns whether a host has a report that meets the condition. */
@@ -88,6 +89,37 @@ public record ServiceMembers(HostPool pool, WorldState world) {
                         report ->
                             report.hasPreparation() && !report.prepared().contains(slot.rank())))
         : Optional.empty();
+  }
+
+  /**
+   * Returns whether a member is the last of its shard that serves, and another replica can be
+   * expected to serve later. A planned stop then waits for that replica.
+   *
+   * @param stopping the ranks that are about to be stopped
+   */
+  public boolean awaitsReplica(ProcSlot slot, Set<Integer> stopping) {
+    if (!isServing(slot)) {
+      return false;
+    }
+    List<ProcSlot> others =
+        world.ranks().get(RankSet.of(world.layout().otherReplicas(slot.rank())));
+    return others.stream().noneMatch(other -> !stopping.contains(other.rank()) && isSteady(other))
+        && others.stream().anyMatch(this::mayRecover);
+  }
+
+  /** Returns whether a member serves on a reachable host, and its start can no longer fail. */
+  private boolean isSteady(ProcSlot slot) {
+    return isServing(slot)
+        && runs(slot, ServiceReport::hasSettledMembers)
+        && slot.host().filter(host -> pool.isUnreachable(host.clusterNode())).isEmpty();
+  }
+
+  /** Returns false if a member is stuck, or is failing and has no other host to try. */
+  private boolean mayRecover(ProcSlot slot) {
+    return whyStuck(slot).isEmpty()
+        && (!isFailing(slot)
+            || hosts()
+                .anyMatch(host -> on(host, ServiceReport::isReady) && accepts(host, slot.rank())));
   }
 
   public boolean isAnyLoading() {

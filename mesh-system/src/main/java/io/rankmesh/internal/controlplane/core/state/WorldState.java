@@ -6,6 +6,7 @@ import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.rootcause.FailureHistory;
 import io.rankmesh.protocol.host.ProcessGroup.RestartCounts;
+import io.rankmesh.protocol.host.ServiceLayout;
 import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
@@ -220,6 +221,11 @@ public final class WorldState {
 
   public Shape shape() {
     return request.map(WorldRequest::shape).orElse(Shape.unknown());
+  }
+
+  /** Returns the shape of a service, and the dimension of its replicas. */
+  public ServiceLayout layout() {
+    return ServiceLayout.of(shape(), labels());
   }
 
   public int procsPerHost() {
