@@ -3,8 +3,11 @@ package io.rankmesh;
 import akka.Done;
 import io.rankmesh.internal.ask.AskMessages;
 import io.rankmesh.internal.ask.AskTimeout;
+import io.rankmesh.internal.ask.Fanout;
 import io.rankmesh.internal.ask.Gather;
+import io.rankmesh.internal.ask.ReplicaRead;
 import io.rankmesh.internal.ask.ReplySink;
+import io.rankmesh.internal.client.ServiceClient;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.topology.ValueMesh;
@@ -35,16 +38,23 @@ public final class Ask<R> {
   private final AskMessages<?, R> messages;
   private final AskTimeout timeout;
   private final Optional<AskTimeout> idleTimeout;
+  private final boolean isReplicaRead;
 
-  Ask(
+  Ask(ActorMesh<?> mesh, AskMessages<?, R> messages, AskTimeout timeout) {
+    this(mesh, messages, timeout, Optional.empty(), false);
+  }
+
+  private Ask(
       ActorMesh<?> mesh,
       AskMessages<?, R> messages,
       AskTimeout timeout,
-      Optional<AskTimeout> idleTimeout) {
+      Optional<AskTimeout> idleTimeout,
+      boolean isReplicaRead) {
     this.mesh = mesh;
     this.messages = messages;
     this.timeout = timeout;
     this.idleTimeout = idleTimeout;
+    this.isReplicaRead = isReplicaRead;
   }
 
   /**
@@ -54,7 +64,7 @@ public final class Ask<R> {
    * @param total positive, at most 10 days
    */
   public Ask<R> withTimeout(Duration total) {
-    return new Ask<>(mesh, messages, AskTimeout.fixed(total), idleTimeout);
+    return new Ask<>(mesh, messages, AskTimeout.fixed(total), idleTimeout, isReplicaRead);
   }
 
   /**
@@ -63,11 +73,42 @@ public final class Ask<R> {
    * @param idle must be positive
    */
   public Ask<R> withIdleTimeout(Duration idle) {
-    return new Ask<>(mesh, messages, timeout, Optional.of(AskTimeout.fixed(idle)));
+    return new Ask<>(mesh, messages, timeout, Optional.of(AskTimeout.fixed(idle)), isReplicaRead);
   }
 
   /**
-   * Returns the reply of the only member.
+   * Returns a copy that asks only one replica of each shard. <b>Use it only for reads:</b> more
+   * than one replica may handle the request, even after its result is complete, and it keeps no
+   * order with other messages.
+   *
+   * <pre>{@code
+   * index.ask(Hits.class, replyTo -> new Query(word, replyTo)).asReplicaRead().gather();
+   * }</pre>
+   *
+   * <p>The result has one reply for each shard. Its ranks are those of the mesh's shape {@linkplain
+   * io.rankmesh.topology.Shape#without without} the dimension of the replicas.
+   *
+   * <p>Reads take turns among the replicas, and avoid those that are loading, unreachable or slow.
+   * If a replica refuses the request or is known to be gone, the next one is asked at once. If it
+   * throws, or takes much longer than usual, a second one is asked too, and the first reply counts.
+   * These are the hedged requests of Dean and Barroso, "The Tail at Scale" (2013). They are limited
+   * to about 3 % of the reads, and pause while they fail too. An error reply counts as a reply. If
+   * no replica serves, the request waits for the first one that does.
+   *
+   * @throws IllegalStateException unless the members are those of a service {@linkplain
+   *     io.rankmesh.actor.ServiceSpec#withReplicas with replicas}
+   */
+  public Ask<R> asReplicaRead() {
+    if (mesh.layout.replicas().isEmpty()) {
+      throw new IllegalStateException(
+          mesh + " has no replicas: declare their dimension with ServiceSpec.withReplicas");
+    }
+    return new Ask<>(mesh, messages, timeout, idleTimeout, true);
+  }
+
+  /**
+   * Returns the reply of the only member, or of the only shard for a {@linkplain #asReplicaRead
+   * read}.
    *
    * @return the reply; fails with {@link MeshException} if the member does not reply. The message
    *     starts with the root cause.
@@ -75,29 +116,44 @@ public final class Ask<R> {
    *     ActorMesh#at}
    */
   public CompletableFuture<R> one() {
-    return requireOneMember().values(values -> values.get(0));
+    if (requireOneShard().size() != 1) {
+      throw new IllegalStateException(
+          "%s has %s replicas: use asReplicaRead() to read from one, or barrier() to wait for all"
+              .formatted(mesh, mesh.size()));
+    }
+    return values(values -> values.get(0));
   }
 
-  Ask<R> requireOneMember() {
-    if (mesh.size() != 1) {
+  Ask<R> requireOneShard() {
+    if (mesh.size() != 1 && mesh.layout.shards().size() != 1) {
       throw new IllegalStateException(
-          mesh + " has " + mesh.size() + " members: choose one with at(rank)");
+          mesh + " has " + mesh.size() + " members: choose one with at(rank) or forKey(key)");
     }
     return this;
+  }
+
+  /** Returns the number of replies in the result. */
+  private int size() {
+    return isReplicaRead ? mesh.layout.shards().size() : mesh.size();
   }
 
   /** Sends the request for an element of a stream. Its result fails unless every member replies. */
   <T> StreamWindow.Sent<T> sendAsElement(Function<ValueMesh<R>, T> result) {
     AtomicLong sizeBytes = new AtomicLong();
     CompletableFuture<T> replies =
-        new Ask<>(mesh, new AskMessages.Measured<>(messages, sizeBytes::set), timeout, idleTimeout)
+        new Ask<>(
+                mesh,
+                new AskMessages.Measured<>(messages, sizeBytes::set),
+                timeout,
+                idleTimeout,
+                isReplicaRead)
             .values(result);
     return new StreamWindow.Sent<>(sizeBytes.get(), replies);
   }
 
   /** Collects the reply or failure of every member. */
   public CompletableFuture<Gathered<R>> gather() {
-    return ask(ReplySink.gather(mesh.size(), all -> all));
+    return ask(ReplySink.gather(size(), all -> all));
   }
 
   /**
@@ -138,10 +194,21 @@ public final class Ask<R> {
   }
 
   private <T> CompletableFuture<T> values(Function<ValueMesh<R>, T> result) {
-    return ask(ReplySink.gather(mesh.size(), all -> result.apply(all.valuesOrThrow())));
+    return ask(ReplySink.gather(size(), all -> result.apply(all.valuesOrThrow())));
   }
 
   private <T> CompletableFuture<T> ask(ReplySink<R, T> sink) {
+    if (!isReplicaRead) {
+      return ask(Fanout.ALL, sink);
+    }
+    ServiceClient service = mesh.world().service().orElseThrow();
+    ReplicaRead<R, T> read =
+        new ReplicaRead<>(
+            mesh.slice(), mesh.layout, service::replicasOf, service::servingNode, sink);
+    return ask(read, read);
+  }
+
+  private <T> CompletableFuture<T> ask(Fanout fanout, ReplySink<R, T> sink) {
     return Gather.ask(
         mesh.world(),
         Callbacks.threads(),
@@ -151,6 +218,7 @@ public final class Ask<R> {
             timeout,
             idleTimeout.orElse(timeout),
             LocalProcs.currentActor(),
+            fanout,
             sink));
   }
 

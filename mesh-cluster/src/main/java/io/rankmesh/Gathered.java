@@ -20,6 +20,15 @@ import java.util.stream.Collectors;
  * @param replies a value or a failure for each rank of the mesh or slice
  */
 public record Gathered<R>(ValueMesh<Reply<R>> replies) {
+  /** Returns the values of the ranks that have replied, in rank order. */
+  public List<R> successes() {
+    List<R> values = new ArrayList<>();
+    for (Reply<R> reply : replies.values()) {
+      reply.fold(values::add, failure -> false);
+    }
+    return values;
+  }
+
   /** Returns the messages of all failures, in rank order. */
   public List<String> failures() {
     List<String> failures = new ArrayList<>();

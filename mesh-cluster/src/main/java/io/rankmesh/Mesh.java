@@ -255,16 +255,18 @@ public final class Mesh implements Extension, AutoCloseable {
    *
    * @param spec a further call with the same name keeps the behaviour and options of the first
    * @return the members, at once. The handle is valid as long as this node runs.
-   * @throws IllegalArgumentException if this node has declared the name with another shape or
-   *     message type
+   * @throws IllegalArgumentException if this node has declared the name with another shape,
+   *     dimension of replicas or message type
    */
   public <M> ActorMesh<M> service(ServiceSpec<M> spec) {
     ServiceClient service = client.service(spec);
     ServiceSpec<?> first = service.declaration();
-    if (!first.shape().equals(spec.shape()) || !first.messages().equals(spec.messages())) {
+    if (!first.shape().equals(spec.shape())
+        || !first.replicas().equals(spec.replicas())
+        || !first.messages().equals(spec.messages())) {
       throw new IllegalArgumentException(
           "service %s: this node has already declared it with the shape %s and messages of %s; choose another name"
-              .formatted(first.id(), first.shape(), first.messages().getName()));
+              .formatted(first.id(), service.layout(), first.messages().getName()));
     }
     node.ifPresent(own -> own.declare(first));
     return new WorldSlice(service.world(), Slice.all(spec.shape()))

@@ -79,6 +79,7 @@ class ArchitectureTest {
       strings = {
         "io.rankmesh.internal.controlplane.core..",
         "io.rankmesh.internal.history",
+        "io.rankmesh.internal.replica",
         "io.rankmesh.internal.rootcause",
         "io.rankmesh.internal.stacks",
         "io.rankmesh.internal.host.core",

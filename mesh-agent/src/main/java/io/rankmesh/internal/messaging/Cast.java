@@ -129,7 +129,11 @@ public final class Cast {
   public void send(Consumer<Undeliverable> onReturned, Executor executor) {
     Consumer<ReturnedMessage> handler = guarded(onReturned);
     Executor caller = thisThreadOr(executor);
-    send(Router.CLIENT, Optional.empty(), message -> caller.execute(() -> handler.accept(message)));
+    send(
+        receivers.positions(),
+        Router.CLIENT,
+        Optional.empty(),
+        message -> caller.execute(() -> handler.accept(message)));
   }
 
   /**
@@ -138,26 +142,26 @@ public final class Cast {
   public CompletableFuture<Done> deliver(Consumer<Undeliverable> onReturned, Executor executor) {
     Outcome outcome =
         new Outcome(router, receivers.size(), guarded(onReturned), thisThreadOr(executor));
-    send(Router.CLIENT, Optional.empty(), outcome);
+    send(receivers.positions(), Router.CLIENT, Optional.empty(), outcome);
     return outcome.future();
   }
 
   /**
-   * Sends the envelopes, and returns their receipts by position. They are requests if {@code
-   * replyTo} is present.
+   * Sends the envelopes for the receivers at these positions, and returns their receipts in the
+   * same order. They are requests if {@code replyTo} is present.
    */
   public List<Receipt> send(
-      ActorId sender, Optional<ReplyAddress> replyTo, Outgoing.Listener listener) {
+      int[] positions, ActorId sender, Optional<ReplyAddress> replyTo, Outgoing.Listener listener) {
     Headers headers = new Headers(Labels.none(), receivers.slice(), replyTo, Optional.empty());
-    List<Outgoing> envelopes = new ArrayList<>(receivers.size());
+    List<Outgoing> envelopes = new ArrayList<>(positions.length);
     Receivers.Located located = receivers.locate();
-    for (Target target : located.targets()) {
-      int position = envelopes.size();
+    for (int position : positions) {
+      Target target = located.targets().get(position);
       envelopes.add(
-          position < messages.size()
+          envelopes.isEmpty() || messages.size() > 1
               ? new Outgoing(
                   new MessageEnvelope(
-                      sender, target.port(), messages.get(position).elsewhere(), headers),
+                      sender, target.port(), messageFor(position).elsewhere(), headers),
                   target,
                   listener)
               : envelopes.get(0).copyFor(target));
@@ -165,13 +169,17 @@ public final class Cast {
     // A waiting message lets go of its object, because the limits on memory count only payloads.
     return router
         .outbox()
-        .post(receivers, located.locations(), envelopes, this::bodyOn, onOtherNode);
+        .post(receivers, located.locations(), positions, envelopes, this::bodyOn, onOtherNode);
+  }
+
+  private Message messageFor(int position) {
+    return messages.get(messages.size() == 1 ? 0 : position);
   }
 
   private Optional<MessageBody> bodyOn(int position, String node) {
     Optional<MessageBody> other = onOtherNode.on(position, node);
     return other.isEmpty() && node.equals(router.links.self())
-        ? Optional.of(messages.get(messages.size() == 1 ? 0 : position).here())
+        ? Optional.of(messageFor(position).here())
         : other;
   }
 

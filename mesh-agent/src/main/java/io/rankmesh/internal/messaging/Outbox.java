@@ -80,15 +80,19 @@ public final class Outbox {
   }
 
   /**
-   * Sends, holds or returns one message for each receiver. Those for one node travel together.
+   * Sends, holds or returns one message for each of some receivers. Those for one node travel
+   * together.
    *
+   * @param locations those of all receivers, by position
+   * @param positions the receiver of each message
    * @param atOnce the bodies of the messages that are sent during this call
    * @param later the bodies of those that have waited
-   * @return the receipts, by position
+   * @return the receipt of each message
    */
   List<Receipt> post(
       Receivers receivers,
       List<Location> locations,
+      int[] positions,
       List<Outgoing> messages,
       Bodies atOnce,
       Bodies later) {
@@ -96,8 +100,8 @@ public final class Outbox {
     Batch batch = new Batch();
 
     List<Receipt> receipts = new ArrayList<>(messages.size());
-    for (int position = 0; position < messages.size(); position++) {
-      Outgoing message = messages.get(position);
+    for (int position : positions) {
+      Outgoing message = messages.get(receipts.size());
       Location location = unlessClosed(locations.get(position));
       Member member = queueOf(receivers, position, location);
       Receipt receipt = RETURNED;
@@ -337,6 +341,20 @@ public final class Outbox {
     @Override
     public void whenBound(LongConsumer action) {
       bound.thenAccept(to -> action.accept(to.incarnation()));
+    }
+
+    @Override
+    public void whenRefused(Runnable action) {
+      synchronized (member) {
+        watchRefusal(action);
+      }
+    }
+
+    @Override
+    public boolean hasBegun() {
+      synchronized (member) {
+        return state == RankQueue.State.TAKEN;
+      }
     }
 
     @Override

@@ -61,6 +61,7 @@ final class RankQueue<E extends RankQueue.Entry> {
   private int open; // messages in flight without an outcome
   private boolean hasRefusals; // among the messages in flight
   private boolean awaitsTick;
+  private boolean isRefusing; // the member is missing, or has taken no message since a refusal
   private OptionalLong stalledSince;
 
   /** A message and the state of its latest attempt. */
@@ -74,6 +75,8 @@ final class RankQueue<E extends RankQueue.Entry> {
     State state = State.WAITING;
     long number;
     boolean isLastAttempt;
+    boolean wasRefused;
+    @Nullable Runnable onRefused; // null after a withdrawal, because it may refer to the whole ask
 
     /** Messages from this number on were posted later, and must not overtake this one. */
     volatile long firstSuccessor = Long.MAX_VALUE;
@@ -89,6 +92,21 @@ final class RankQueue<E extends RankQueue.Entry> {
 
     Running to() {
       return requireNonNull(to);
+    }
+
+    /** Calls an action as soon as the message has had to wait for a missing or refusing member. */
+    void watchRefusal(Runnable action) {
+      onRefused = action;
+      if (wasRefused) {
+        action.run();
+      }
+    }
+
+    void markRefused() {
+      if (!wasRefused && onRefused != null) {
+        onRefused.run();
+      }
+      wasRefused = true;
     }
   }
 
@@ -138,6 +156,16 @@ final class RankQueue<E extends RankQueue.Entry> {
   private void hold(E entry) {
     entry.state = State.WAITING;
     waiting.add(entry);
+    if (isRefusing) {
+      entry.markRefused();
+    }
+  }
+
+  private void setRefusing(boolean refuses) {
+    if (refuses && !isRefusing) {
+      waiting.forEach(Entry::markRefused);
+    }
+    isRefusing = refuses;
   }
 
   private void giveBack(E entry, FailureCause why) {
@@ -155,6 +183,7 @@ final class RankQueue<E extends RankQueue.Entry> {
       progressAt = now;
       awaitsTick = false;
       stall(now);
+      setRefusing(!(next instanceof Running));
       if (inFlight.isEmpty() && next instanceof Running to && to.restart() != Restart.BY_PROC) {
         stalledSince = OptionalLong.empty(); // an owner knows that its member has started
       }
@@ -224,6 +253,7 @@ final class RankQueue<E extends RankQueue.Entry> {
     if (entry.state == State.OPEN) {
       if (!hasRefusals && isAt(location, entry.to())) {
         stalledSince = OptionalLong.empty();
+        setRefusing(false);
       }
       Outgoing message = entry.message();
       entry.message = null;
@@ -244,10 +274,12 @@ final class RankQueue<E extends RankQueue.Entry> {
     if (isTemporary) {
       stall(now);
       awaitsTick = isAt(location, entry.to());
+      setRefusing(isRefusing || awaitsTick);
     }
     if (isTemporary && !entry.isLastAttempt) {
       hasRefusals = true;
       entry.state = State.REFUSED;
+      entry.markRefused();
     } else {
       giveBack(entry, why);
     }
@@ -324,6 +356,7 @@ final class RankQueue<E extends RankQueue.Entry> {
   /** Cancels all further attempts. Returns true if the message is certainly undelivered. */
   boolean withdraw(E entry, FailureCause why) {
     entry.isLastAttempt = true;
+    entry.onRefused = null;
     if (entry.state == State.WAITING || entry.state == State.REFUSED) {
       giveBack(entry, why);
     }

@@ -10,6 +10,17 @@ public interface Receipt {
    */
   void whenBound(LongConsumer action);
 
+  /**
+   * Calls an action if the request has to wait, because its member is missing or refuses messages.
+   * The action runs once, on any thread, and must not block.
+   */
+  default void whenRefused(Runnable action) {}
+
+  /** Returns whether a member that can come back is known to have begun the request. */
+  default boolean hasBegun() {
+    return false;
+  }
+
   /** Prevents any further attempt to send the request. Returns true if it is undelivered. */
   default boolean withdraw() {
     return false;

@@ -62,6 +62,13 @@ public record Receivers(
     return inboxes.size();
   }
 
+  /** Returns all positions, in ascending order. */
+  public int[] positions() {
+    int[] positions = new int[size()];
+    Arrays.setAll(positions, position -> position);
+    return positions;
+  }
+
   public ActorId member(int position) {
     return inboxes.get(position).port().owner();
   }

@@ -129,6 +129,36 @@ class RankQueueTest {
   }
 
   @Test
+  void aSenderLearnsOfARefusalButNotOfAFullWindow() {
+    List<String> refused = new ArrayList<>();
+    List<Entry> window = inFlight(RankQueue.WINDOW);
+    window.get(0).watchRefusal(() -> refused.add("sent"));
+    post(Headers.NONE).watchRefusal(() -> refused.add("waiting"));
+    assertThat(refused).isEmpty();
+
+    window.forEach(entry -> queue.onReturned(entry, REFUSED, now));
+    post(Headers.NONE).watchRefusal(() -> refused.add("later"));
+    passes(1);
+    queue.onBegun(sent().get(0));
+    post(Headers.NONE).watchRefusal(() -> refused.add("after the restart"));
+
+    assertThat(refused).containsExactlyInAnyOrder("sent", "waiting", "later");
+  }
+
+  @Test
+  void aMissingMemberCountsAsRefusing() {
+    List<String> refused = new ArrayList<>();
+    runsAs(1);
+    post(Headers.NONE).watchRefusal(() -> refused.add("waiting"));
+
+    queue.setLocation(new Location.ComingBack(true), now);
+    runsAs(2);
+    post(Headers.NONE).watchRefusal(() -> refused.add("after the move"));
+
+    assertThat(refused).containsExactly("waiting");
+  }
+
+  @Test
   void aMovedRankGetsTheRefusedMessagesFirst() {
     List<Entry> old = inFlight(3);
     queue.onReturned(old.get(2), REFUSED, now);

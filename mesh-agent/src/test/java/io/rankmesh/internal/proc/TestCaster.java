@@ -90,7 +90,7 @@ final class TestCaster {
   }
 
   Answers ask(Receivers to, Object request, String slot) {
-    return new Answers().of(Cast.ofAll(router, to, request), Optional.of(slot));
+    return new Answers().of(to, Cast.ofAll(router, to, request), Optional.of(slot));
   }
 
   /** Sends a separate request to each rank. */
@@ -101,7 +101,7 @@ final class TestCaster {
           int rank = to.ranks()[position];
           return request.apply(rank, answers.refs.refOn(at, ReplyRefs.nameOf(answers.id, rank)));
         };
-    return answers.of(Cast.ofEachNode(router, to, onNode), Optional.empty());
+    return answers.of(to, Cast.ofEachNode(router, to, onNode), Optional.empty());
   }
 
   /** The replies to an ask, and a {@link AskFailure} for each failure. */
@@ -110,9 +110,10 @@ final class TestCaster {
     private final String id = refs.newName();
     private final TestProbe<Object> arrived = node.probe(Object.class);
 
-    private Answers of(Cast cast, Optional<String> slot) {
+    private Answers of(Receivers to, Cast cast, Optional<String> slot) {
       refs.open(id, arrived.getRef()::tell);
       cast.send(
+          to.positions(),
           Router.CLIENT,
           Optional.of(
               new ReplyAddress(

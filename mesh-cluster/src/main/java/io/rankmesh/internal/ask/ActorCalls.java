@@ -230,6 +230,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
                 perMib),
             new AskTimeout(Timeouts.limited(idleTimeout), perMib),
             Optional.empty(),
+            Fanout.ALL,
             ReplySink.gather(agents.size(), all -> all)));
   }
 

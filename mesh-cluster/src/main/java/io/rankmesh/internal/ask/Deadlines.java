@@ -20,6 +20,10 @@ final class Deadlines {
     this.activeAt = sentAt;
   }
 
+  long shorterTimeout() {
+    return Math.min(timeout.toNanos(), idleTimeout.toNanos());
+  }
+
   void onReply(long now) {
     activeAt = now;
   }

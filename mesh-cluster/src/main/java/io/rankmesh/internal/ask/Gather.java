@@ -1,6 +1,7 @@
 package io.rankmesh.internal.ask;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import akka.Done;
 import akka.actor.Cancellable;
@@ -16,6 +17,8 @@ import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.concurrent.SerialExecutor;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.messaging.Cast;
 import io.rankmesh.internal.messaging.Receipt;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.ReplyRefs;
@@ -24,7 +27,6 @@ import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.routing.AskFailure;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
-import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
@@ -36,13 +38,17 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one request to many receivers. Completes when each has replied, been lost or timed out.
- * Nodes report their members that will not reply; the {@link WorldWatch} reports lost procs.
+ * Sends one request to the receivers that a {@link Fanout} selects. Ends when each has replied,
+ * been lost or timed out. Nodes report their members that will not reply; the {@link WorldWatch}
+ * reports lost procs.
  *
  * <p>A gather is not an actor, because starting, watching and stopping one takes more messages than
  * a small request does. It handles one event at a time, on the executor that it is given. The
@@ -56,6 +62,7 @@ public final class Gather<R, T> implements WorldWatch.Listener {
   private final ActorSystem<?> system;
   private final Timing timing;
   private final Receivers receivers;
+  private final Fanout fanout;
   private final ReplySink<R, T> sink;
   private final GatherState<R> state;
   private final SerialExecutor events;
@@ -63,7 +70,8 @@ public final class Gather<R, T> implements WorldWatch.Listener {
   private final CompletableFuture<T> result = new Callbacks.CallerFuture<>();
 
   /**
-   * Completes just before the result, or fails on any thread, as when the ActorSystem terminates.
+   * Completes when no reply is outstanding, or fails on any thread, as when the ActorSystem
+   * terminates.
    */
   private final CompletableFuture<Done> ended;
 
@@ -72,9 +80,13 @@ public final class Gather<R, T> implements WorldWatch.Listener {
   /** How many more replies may wait for the next event, instead of waking a thread each. */
   private final AtomicInteger deferrable = new AtomicInteger();
 
-  private volatile List<Receipt> receipts = List.of();
+  /** By position; null for a receiver to which nothing was sent. */
+  private final AtomicReferenceArray<Receipt> receipts;
+
   private @Nullable Deadlines deadlines; // set before the first event is handled
   private boolean isAwaitingCauses;
+  private boolean hasTimedOut;
+  private boolean hasResult;
 
   /**
    * A request and its receivers.
@@ -89,6 +101,7 @@ public final class Gather<R, T> implements WorldWatch.Listener {
       AskTimeout timeout,
       AskTimeout idleTimeout,
       Optional<ActorId> caller,
+      Fanout fanout,
       ReplySink<R, T> sink) {}
 
   /**
@@ -104,6 +117,8 @@ public final class Gather<R, T> implements WorldWatch.Listener {
     this.system = world.controlPlaneClient().system();
     this.timing = timing;
     this.receivers = request.receivers();
+    this.receipts = new AtomicReferenceArray<>(receivers.size());
+    this.fanout = request.fanout();
     this.sink = request.sink();
     this.state = new GatherState<>(request, world.router().codec());
     this.events = new SerialExecutor(threads);
@@ -137,13 +152,8 @@ public final class Gather<R, T> implements WorldWatch.Listener {
     String id = refs.newName();
     Consumer<Object> handler = this::onMessage;
     refs.open(id, handler);
-    CachedWorld known = world.watch().add(this);
-    if (known.end().isPresent()) {
-      enqueue(() -> state.failOutstanding(known.end().get()));
-    } else {
-      apply(() -> send(request, refs, id));
-      known.notAlive().forEach(rank -> checkProc(rank.id()));
-    }
+    world.watch().add(this);
+    apply(() -> fanout.start(prepare(request, refs, id)));
     Executor callbacks = ended.isDone() ? Runnable::run : Callbacks.threads();
     ended.whenComplete(
         (done, error) -> {
@@ -151,13 +161,15 @@ public final class Gather<R, T> implements WorldWatch.Listener {
           refs.close(id, handler);
           timers.forEach(Cancellable::cancel);
           if (error != null) {
-            receipts.forEach(Receipt::withdraw);
+            IntStream.range(0, receipts.length())
+                .mapToObj(this::receipt)
+                .forEach(Receipt::withdraw);
             callbacks.execute(() -> result.completeExceptionally(new CompletionException(error)));
           }
         });
   }
 
-  private void send(Request<R, T> request, ReplyRefs refs, String id) {
+  private Fanout.Outlet prepare(Request<R, T> request, ReplyRefs refs, String id) {
     Router router = world.router();
     AskMessages.Prepared messages =
         request.messages().prepare(new AskMessages.Caller(router, refs, receivers, id));
@@ -177,18 +189,25 @@ public final class Gather<R, T> implements WorldWatch.Listener {
             timeout,
             request.timeout().isLongRunning());
     ActorId caller = request.caller().orElse(Router.CLIENT);
-    receipts =
-        messages.cast().send(caller, Optional.of(replyTo), back -> onReturned(refs, id, back));
+    Cast cast = messages.cast();
+    return new Requests(
+        positions -> cast.send(positions, caller, Optional.of(replyTo), onReturned(refs, id)));
+  }
+
+  private Receipt receipt(int position) {
+    return requireNonNullElse(receipts.get(position), action -> {});
   }
 
   /**
-   * Reports a returned request to its ask as a failure. The method is static and finds the ask by
+   * Returns a listener that fails each returned request. The method is static and finds the ask by
    * id, because a request may wait in a mailbox long after the ask has ended. A reference from the
    * request to the gather would keep all replies in memory.
    */
-  private static void onReturned(ReplyRefs refs, String id, ReturnedMessage request) {
-    int rank = request.destination().owner().owner().rank().value();
-    refs.ref(id).tell(AskFailure.undeliverable(rank, request.cause()));
+  private static Outgoing.Listener onReturned(ReplyRefs refs, String id) {
+    return request -> {
+      int rank = request.destination().owner().owner().rank().value();
+      refs.ref(id).tell(AskFailure.undeliverable(rank, request.cause()));
+    };
   }
 
   private void onMessage(Object message) {
@@ -251,8 +270,7 @@ public final class Gather<R, T> implements WorldWatch.Listener {
     int position = receivers.position(proc.rank().value());
     if (state.awaits(position) && !ended.isDone()) {
       CachedRank rank = world.watch().state().rank(proc.rank().value());
-      receipts
-          .get(position)
+      receipt(position)
           .whenBound(
               incarnation -> rank.endOf(incarnation).ifPresent(end -> onLost(position, end)));
     }
@@ -305,10 +323,11 @@ public final class Gather<R, T> implements WorldWatch.Listener {
       checkDeadlinesAfter(Math.max(0, deadlines().remaining(timing.clock().getAsLong())));
       return;
     }
+    hasTimedOut = true;
     CachedWorld known = world.watch().state();
     state.releaseHeldBack(known);
     for (int position : state.outstanding()) {
-      if (receipts.get(position).withdraw()) {
+      if (receipt(position).withdraw()) {
         state.onUnsent(position);
       } else {
         state.onTimeout(position, expired.get(), known);
@@ -330,9 +349,9 @@ public final class Gather<R, T> implements WorldWatch.Listener {
   }
 
   /**
-   * Applies the unread replies and a change to the state, and completes when no reply is
-   * outstanding. If the caller's code throws in the sink or while it creates the request, the
-   * gather fails with the same exception.
+   * Applies the unread replies and a change to the state, and completes the result when it is
+   * known. If the caller's code throws in the sink or while it creates the request, the gather
+   * fails with the same exception.
    */
   private void apply(Runnable change) {
     if (ended.isDone()) {
@@ -341,13 +360,90 @@ public final class Gather<R, T> implements WorldWatch.Listener {
     try {
       readReplies();
       change.run();
-      if (state.isComplete()) {
+      boolean isDecided = fanout.advance() || state.isComplete();
+      if (isDecided && !hasResult) {
+        hasResult = true;
         T value = sink.result();
-        ended.complete(Done.getInstance());
+        endIfComplete();
         result.complete(value);
+      } else {
+        endIfComplete();
       }
     } catch (Throwable e) { // Kotlin and Scala also throw checked exceptions
+      fanout.abort();
       ended.completeExceptionally(Throwables.readable(e));
+    }
+  }
+
+  private void endIfComplete() {
+    if (state.isComplete()) {
+      ended.complete(Done.getInstance());
+    }
+  }
+
+  /** Holds the message, so the gather itself keeps no reference to it. */
+  private final class Requests implements Fanout.Outlet {
+    private final Function<int[], List<Receipt>> post;
+
+    Requests(Function<int[], List<Receipt>> post) {
+      this.post = post;
+    }
+
+    @Override
+    public int[] positions() {
+      return receivers.positions();
+    }
+
+    @Override
+    public long now() {
+      return timing.clock().getAsLong();
+    }
+
+    @Override
+    public long timeout() {
+      return deadlines().shorterTimeout();
+    }
+
+    @Override
+    public boolean isOver() {
+      return hasTimedOut || world.watch().state().end().isPresent();
+    }
+
+    @Override
+    public void send(int... positions) {
+      for (int position : positions) {
+        state.await(position);
+      }
+      CachedWorld known = world.watch().state();
+      if (known.end().isPresent()) {
+        enqueue(() -> state.failOutstanding(known.end().get()));
+        return;
+      }
+      List<Receipt> sent = post.apply(positions);
+      for (int i = 0; i < positions.length; i++) {
+        receipts.lazySet(positions[i], sent.get(i));
+      }
+      known.notAlive().forEach(rank -> checkProc(rank.id()));
+    }
+
+    @Override
+    public void whenRefused(int position, Runnable action) {
+      receipt(position).whenRefused(() -> enqueue(action));
+    }
+
+    @Override
+    public boolean hasBegun(int position) {
+      return receipt(position).hasBegun();
+    }
+
+    @Override
+    public void withdraw(int position) {
+      receipt(position).withdraw();
+    }
+
+    @Override
+    public void after(long delay, Runnable action) {
+      schedule(Duration.ofNanos(delay), () -> enqueue(action));
     }
   }
 }

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * Tracks which receivers have replied and which have failed. The first result for each receiver
@@ -31,37 +30,39 @@ final class GatherState<R> {
   private final Class<R> type;
   private final PayloadCodec codec;
   private final ReplySink<R, ?> sink;
-  private final BitSet settled = new BitSet();
+  private final BitSet awaited = new BitSet();
 
   /** The failures that wait for a more precise cause. */
   private final List<AskFailure> heldBack = new ArrayList<>();
-
-  private int missing;
 
   GatherState(Gather.Request<R, ?> request, PayloadCodec codec) {
     this.receivers = request.receivers();
     this.type = request.messages().replies();
     this.codec = codec;
     this.sink = request.sink();
-    this.missing = receivers.size();
+  }
+
+  /** Records that the receiver at this position gets the request. */
+  void await(int position) {
+    awaited.set(position);
   }
 
   boolean isComplete() {
-    return missing == 0;
+    return awaited.isEmpty();
   }
 
   boolean isToAgents() {
     return receivers.member(0).name().equals(ProcMessage.AGENT_NAME);
   }
 
-  /** Returns whether there is a receiver at this position that has neither replied nor failed. */
+  /** Returns whether a receiver at this position was asked, and has neither replied nor failed. */
   boolean awaits(int position) {
-    return position >= 0 && !settled.get(position);
+    return position >= 0 && awaited.get(position);
   }
 
-  /** Returns the positions of the receivers that have neither replied nor failed. */
+  /** Returns the positions of the receivers that are {@linkplain #awaits awaited}. */
   int[] outstanding() {
-    return IntStream.range(0, receivers.size()).filter(this::awaits).toArray();
+    return awaited.stream().toArray();
   }
 
   /** Deserializes and records the reply of a rank in the world. */
@@ -203,8 +204,7 @@ final class GatherState<R> {
   }
 
   private void settle(int position, Reply<R> result) {
-    settled.set(position);
-    missing--;
+    awaited.clear(position);
     sink.onReply(position, result);
   }
 }

@@ -17,7 +17,9 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.MemberUnavailable;
 import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.WorldDiff;
@@ -29,7 +31,11 @@ import io.rankmesh.internal.messaging.Directory.Location.Restart;
 import io.rankmesh.internal.messaging.Outbox;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.protocol.PendingRuns;
+import io.rankmesh.internal.replica.ReplicaSet;
+import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.protocol.host.ServiceLayout;
 import io.rankmesh.topology.ActorId;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,14 +51,17 @@ public final class ServiceClient implements Directory {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceClient.class);
 
   private final ServiceSpec<?> declaration;
+  private final ServiceLayout layout;
   private final WorldWatch watch;
   private final Links links;
+  private final Map<Integer, ReplicaSet> shards = new ConcurrentHashMap<>();
 
   /** The uids of the nodes that have left the cluster, but still have ranks in the cached world. */
   private final Set<Long> departed = ConcurrentHashMap.newKeySet();
 
   private ServiceClient(ControlPlaneClient client, ServiceSpec<?> declaration) {
     this.declaration = declaration;
+    this.layout = new ServiceLayout(declaration.shape(), declaration.replicas());
     this.watch = WorldWatch.ofName(client, declaration.id());
     this.links = Links.get(client.system());
   }
@@ -114,6 +123,28 @@ public final class ServiceClient implements Directory {
     return declaration;
   }
 
+  public ServiceLayout layout() {
+    return layout;
+  }
+
+  /** Returns what this node has learned about the replicas of a rank's shard. */
+  public ReplicaSet replicasOf(int rank) {
+    return shards.computeIfAbsent(
+        layout.shardOf(rank), first -> new ReplicaSet(AwakeClock.nanos()));
+  }
+
+  /** Returns the node of a rank, unless its member is missing, unreachable, loading or failing. */
+  public Optional<String> servingNode(int rank) {
+    return running(watch.state().rank(rank))
+        .filter(proc -> proc.health() instanceof ProcHealth.Alive)
+        .filter(proc -> !proc.isLoading() && proc.failure().isEmpty())
+        .map(ProcInfo::node);
+  }
+
+  private Optional<ProcInfo> running(CachedRank rank) {
+    return rank.live().filter(proc -> !departed.contains(proc.incarnation().nodeUid()));
+  }
+
   public WorldClient world() {
     return new WorldClient(watch, Router.get(watch.client().system()), this);
   }
@@ -140,8 +171,7 @@ public final class ServiceClient implements Directory {
       return new Location.Gone(conflict.get());
     }
     CachedRank rank = world.rank(member.owner().rank().value());
-    return rank.live()
-        .filter(proc -> !departed.contains(proc.incarnation().nodeUid()))
+    return running(rank)
         .map(proc -> RankLocations.running(proc, Restart.BY_PROC))
         .orElseGet(
             () -> new Location.ComingBack(rank.pending().filter(PendingRuns::awaitHost).isEmpty()));
@@ -172,11 +202,12 @@ public final class ServiceClient implements Directory {
       return refusal(
           "a world that is not a service has this name; stop that world, or rename the service");
     }
-    return running.shape().equals(declaration.shape())
+    ServiceLayout actual = ServiceLayout.of(running.shape(), running.labels());
+    return actual.equals(layout)
         ? Optional.empty()
         : refusal(
             "this node declares the shape %s, but the service runs with %s; declare that shape, or use a new name for a new shape"
-                .formatted(declaration.shape(), running.shape()));
+                .formatted(layout, actual));
   }
 
   private Optional<FailureCause> refusal(String why) {

@@ -69,6 +69,11 @@ public record WorldClient(WorldWatch watch, Router router, Directory directory) 
     return new RankLocations(watch.state());
   }
 
+  /** Returns the service, if this is a connection to one. */
+  public Optional<ServiceClient> service() {
+    return directory instanceof ServiceClient service ? Optional.of(service) : Optional.empty();
+  }
+
   /** Returns the members of an actor mesh. */
   public Receivers members(String actor, Slice slice) {
     return Receivers.of(directory, id(), actor, slice);

@@ -349,7 +349,13 @@ class GatherTest {
         new AskMessages.OfAll<>(String.class, replyTo -> new Ask(data, replyTo));
     Gather.Request<String, Gathered<String>> request =
         new Gather.Request<>(
-            group, inquiry, timeout, AskTimeout.fixed(idleTimeout), Optional.empty(), sink);
+            group,
+            inquiry,
+            timeout,
+            AskTimeout.fixed(idleTimeout),
+            Optional.empty(),
+            Fanout.ALL,
+            sink);
     Gather.Timing timing = new Gather.Timing(this::now, lateReports);
     settled = Gather.ask(world, world.controlPlaneClient().executor(), timing, request);
   }

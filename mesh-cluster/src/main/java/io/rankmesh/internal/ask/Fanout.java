@@ -1,0 +1,56 @@
+package io.rankmesh.internal.ask;
+
+/**
+ * Decides which receivers of a {@link Gather} get its request, and when. The gather calls it one
+ * event at a time.
+ */
+public interface Fanout {
+  /** Sends the request to all receivers at once. */
+  Fanout ALL = outlet -> outlet.send(outlet.positions());
+
+  /** Sends the first requests. */
+  void start(Outlet outlet);
+
+  /**
+   * Sends the requests that the latest event has made necessary.
+   *
+   * @return true if the result needs none of the replies that are still outstanding
+   */
+  default boolean advance() {
+    return false;
+  }
+
+  /** Gives up the outstanding requests, because the caller's code has thrown an exception. */
+  default void abort() {}
+
+  /**
+   * The prepared request of a gather. Receivers are identified by their positions, and times are
+   * monotonic, in nanoseconds. An action runs as an event of the gather.
+   */
+  interface Outlet {
+    /** Returns the positions of all receivers. */
+    int[] positions();
+
+    long now();
+
+    /** Returns the shorter of the request's timeout and its idle timeout. */
+    long timeout();
+
+    /** Returns whether the request has timed out, or its world has terminated. */
+    boolean isOver();
+
+    /** Sends the request to receivers that have not got it yet. */
+    void send(int... positions);
+
+    /** Runs an action if a request has to wait, because its member is missing or refuses it. */
+    void whenRefused(int position, Runnable action);
+
+    /** Returns whether a member has acknowledged that it is handling its request. */
+    boolean hasBegun(int position);
+
+    /** Makes a request fail instead of waiting for its member. */
+    void withdraw(int position);
+
+    void after(long delay, Runnable action);
+  }
+}

@@ -1,0 +1,298 @@
+package io.rankmesh.internal.ask;
+
+import static java.util.Objects.requireNonNull;
+
+import io.rankmesh.Reply;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.internal.replica.ReplicaSet;
+import io.rankmesh.protocol.host.ServiceLayout;
+import io.rankmesh.topology.Slice;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks one replica of each shard, and passes one result for each shard to a sink. These are the
+ * hedged requests of Dean and Barroso, "The Tail at Scale" (2013).
+ *
+ * <p>A request moves on to another replica at once if its member refuses it or is known to be gone.
+ * If the member throws or is late, the shard's {@link ReplicaSet} decides. The first reply counts.
+ * The other requests stay open beyond the result, which keeps new reads away from a silent replica.
+ */
+public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
+  private final Slice slice;
+  private final ServiceLayout layout;
+  private final IntFunction<Optional<String>> servingNode;
+  private final ReplySink<R, T> sink;
+  private final List<Shard> shards;
+
+  /** The shards that the current event has affected. */
+  private final Set<Shard> changed = new LinkedHashSet<>();
+
+  private @Nullable Outlet outlet; // set by start
+  private int undecided;
+
+  /**
+   * Creates a read of the shards in a slice of a service.
+   *
+   * @param layout that of the slice's own shape
+   * @param replicasOf returns the replicas to which a rank of the world belongs
+   * @param servingNode returns the node of a rank of the world; empty if its member is known not to
+   *     serve
+   * @param sink gets the results by the positions of the shards in the slice
+   */
+  public ReplicaRead(
+      Slice slice,
+      ServiceLayout layout,
+      IntFunction<ReplicaSet> replicasOf,
+      IntFunction<Optional<String>> servingNode,
+      ReplySink<R, T> sink) {
+    this.slice = slice;
+    this.layout = layout;
+    this.servingNode = servingNode;
+    this.sink = sink;
+    this.undecided = layout.shards().size();
+    this.shards = new ArrayList<>(undecided);
+    for (int index = 0; index < undecided; index++) {
+      List<Integer> ranks = layout.ranksOf(index).map(slice::baseRank).boxed().toList();
+      shards.add(new Shard(index, ranks, replicasOf.apply(ranks.get(0))));
+    }
+  }
+
+  private Outlet outlet() {
+    return requireNonNull(outlet);
+  }
+
+  @Override
+  public void start(Outlet requests) {
+    outlet = requests;
+    changed.addAll(shards);
+    advance();
+    reviewAfter(shards.stream().mapToLong(Shard::hedgeDelay).min().orElseThrow(), requests.now());
+  }
+
+  /** Looks for late replies at growing intervals, while a shard has a replica left to ask. */
+  private void reviewAfter(long delay, long startedAt) {
+    if (shards.stream().anyMatch(shard -> !shard.isDecided && !shard.untried.isEmpty())) {
+      outlet()
+          .after(
+              delay,
+              () -> {
+                changed.addAll(shards);
+                long shortest = Math.min(delay, ReplicaSet.MIN_HEDGE_DELAY);
+                reviewAfter(Math.max(shortest, (outlet().now() - startedAt) / 4), startedAt);
+              });
+    }
+  }
+
+  @Override
+  public boolean advance() {
+    List<Attempt> next = new ArrayList<>();
+    changed.forEach(shard -> shard.review().ifPresent(next::add));
+    changed.clear();
+    if (!next.isEmpty()) {
+      outlet().send(next.stream().mapToInt(attempt -> attempt.position).toArray());
+      next.forEach(attempt -> outlet().whenRefused(attempt.position, attempt::onRefused));
+    }
+    return undecided == 0;
+  }
+
+  @Override
+  public void onReply(int position, Reply<R> reply) {
+    for (Attempt attempt : shards.get(layout.shardOf(position)).attempts) {
+      if (attempt.position == position) {
+        attempt.end(reply);
+      }
+    }
+  }
+
+  @Override
+  public T result() {
+    return sink.result();
+  }
+
+  @Override
+  public void abort() {
+    for (Shard shard : shards) {
+      shard.open().forEach(attempt -> shard.replicas.onNotHandled(attempt.rank));
+    }
+  }
+
+  /** The requests to the replicas of one shard. */
+  private final class Shard {
+    final int index;
+    final ReplicaSet replicas;
+    final List<Integer> untried;
+    final List<Attempt> attempts = new ArrayList<>();
+    boolean isDecided;
+
+    /** Whether a second replica has got the request, although the first may have handled it. */
+    boolean isRepeated;
+
+    Shard(int index, List<Integer> ranks, ReplicaSet replicas) {
+      this.index = index;
+      this.untried = new ArrayList<>(ranks);
+      this.replicas = replicas;
+    }
+
+    long hedgeDelay() {
+      return replicas.hedgeDelay(outlet().timeout());
+    }
+
+    List<Attempt> open() {
+      return attempts.stream().filter(attempt -> attempt.result.isEmpty()).toList();
+    }
+
+    /** Returns the request to send now, if any. Fails the shard if no reply can be expected. */
+    Optional<Attempt> review() {
+      if (isDecided) {
+        return Optional.empty();
+      }
+      if (!untried.isEmpty() && (attempts.isEmpty() || !outlet().isOver())) {
+        int rank = choose();
+        if (attempts.isEmpty() || mayAsk(rank)) {
+          untried.remove(Integer.valueOf(rank));
+          Attempt attempt = new Attempt(this, rank);
+          attempts.add(attempt);
+          replicas.onSent(rank, attempt.sentAt);
+          return Optional.of(attempt);
+        }
+      }
+      boolean hasThrown = attempts.stream().anyMatch(Attempt::hasThrown);
+      if (open().stream().allMatch(attempt -> attempt.isRefused && hasThrown)) {
+        fail();
+      }
+      return Optional.empty();
+    }
+
+    /** Prefers the replicas that serve, and among those the ones on nodes that were not asked. */
+    private int choose() {
+      List<Integer> serving = untried.stream().filter(this::serves).toList();
+      List<Integer> elsewhere = serving.stream().filter(this::isOnAnotherNode).toList();
+      return replicas.choose(
+          !elsewhere.isEmpty() ? elsewhere : !serving.isEmpty() ? serving : untried,
+          outlet().now());
+    }
+
+    private boolean serves(int rank) {
+      return servingNode.apply(rank).isPresent();
+    }
+
+    private boolean isOnAnotherNode(int rank) {
+      return attempts.stream()
+          .noneMatch(asked -> servingNode.apply(asked.rank).equals(servingNode.apply(rank)));
+    }
+
+    /** Decides whether a further replica gets the request, and pays for that if necessary. */
+    private boolean mayAsk(int rank) {
+      long now = outlet().now();
+      Optional<Attempt> awaited =
+          open().stream()
+              .filter(attempt -> !attempt.isRefused && (serves(attempt.rank) || !serves(rank)))
+              .reduce((earlier, later) -> later);
+      if (awaited.isEmpty()) {
+        return attempts.stream().noneMatch(Attempt::hasThrown)
+            || repeat(serves(rank) && !isRepeated && replicas.mayRepeat(now));
+      }
+      Attempt late = awaited.get();
+      if (!serves(rank) || now - late.sentAt < hedgeDelay()) {
+        return false;
+      }
+      if (!replicas.seemsDown(late.rank, rank, outlet().timeout(), now)) {
+        return repeat(!isRepeated && replicas.tryHedge(now));
+      }
+      if (outlet().hasBegun(late.position)) { // so this request may be what blocks the member
+        return repeat(!isRepeated && replicas.tryHedgeOnCredit(late.rank, now));
+      }
+      replicas.onFailover();
+      return true;
+    }
+
+    private boolean repeat(boolean isAllowed) {
+      isRepeated |= isAllowed;
+      return isAllowed;
+    }
+
+    /** Reports the failures of all attempts as one, beginning with an exception if there is one. */
+    private void fail() {
+      if (isRepeated) {
+        replicas.onDoubleFailure(outlet().now());
+      }
+      List<Reply.Failure<R>> failures =
+          attempts.stream()
+              .sorted(Comparator.comparing(attempt -> !attempt.hasThrown()))
+              .flatMap(attempt -> attempt.result.stream())
+              .map(result -> (Reply.Failure<R>) result)
+              .toList();
+      String message =
+          failures.stream().map(Reply.Failure::message).collect(Collectors.joining("\n"));
+      decide(new Reply.Failure<>(failures.get(0).rank(), failures.get(0).cause(), message));
+    }
+
+    void decide(Reply<R> result) {
+      isDecided = true;
+      undecided--;
+      open().forEach(attempt -> outlet().withdraw(attempt.position));
+      sink.onReply(index, result);
+    }
+  }
+
+  /** The request to one replica. */
+  private final class Attempt {
+    final Shard shard;
+    final int rank;
+    final int position;
+    final long sentAt = outlet().now();
+    Optional<Reply<R>> result = Optional.empty();
+
+    /** Whether the request has had to wait for its member. It may still be answered. */
+    boolean isRefused;
+
+    Attempt(Shard shard, int rank) {
+      this.shard = shard;
+      this.rank = rank;
+      this.position = slice.rankOf(rank);
+    }
+
+    void onRefused() {
+      isRefused = true;
+      changed.add(shard);
+    }
+
+    void end(Reply<R> reply) {
+      long now = outlet().now();
+      result = Optional.of(reply);
+      changed.add(shard);
+      if (reply instanceof Reply.Value || hasFailedWith(FailureCause.ErrorReply.class)) {
+        OptionalLong latency = isRefused ? OptionalLong.empty() : OptionalLong.of(now - sentAt);
+        shard.replicas.onReply(rank, latency, now);
+        if (!shard.isDecided) {
+          shard.replicas.onAnswered(latency);
+          shard.decide(reply);
+        }
+      } else if (hasThrown() || hasFailedWith(FailureCause.NoReply.class)) {
+        shard.replicas.onFailure(rank, outlet().timeout(), now);
+      } else {
+        shard.replicas.onNotHandled(rank);
+      }
+    }
+
+    /** Returns whether the member has failed in a way that the request itself may have caused. */
+    boolean hasThrown() {
+      return hasFailedWith(FailureCause.ActorTerminated.class)
+          || hasFailedWith(FailureCause.InvalidReply.class);
+    }
+
+    private boolean hasFailedWith(Class<? extends FailureCause> type) {
+      return result.orElse(null) instanceof Reply.Failure<R> failure
+          && type.isInstance(failure.cause());
+    }
+  }
+}

@@ -1,0 +1,190 @@
+package io.rankmesh.internal.replica;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * How the replicas of one shard have answered the reads of this node. Replicas are identified by
+ * their ranks in the world. Times are monotonic, in nanoseconds. Thread-safe.
+ *
+ * <p>A read goes to the replica with the fewest open requests, as in the "least request" policy of
+ * load balancers. A replica that has crashed or paused therefore gets almost no further reads,
+ * before any failure detector has noticed it.
+ */
+public final class ReplicaSet {
+  /** A replica is slow if it takes this many times as long as another, plus the margin. */
+  private static final int SLOW_FACTOR = 3;
+
+  private static final long SLOW_MARGIN = Duration.ofMillis(5).toNanos();
+
+  /** A slow replica is tried again after this many times its latency, or the maximum. */
+  private static final int AVOIDANCE_FACTOR = 50;
+
+  private static final long MAX_AVOIDANCE = Duration.ofSeconds(5).toNanos();
+
+  /** Longer than an ordinary garbage collection, which would otherwise use up the budget. */
+  public static final long MIN_HEDGE_DELAY = Duration.ofMillis(50).toNanos();
+
+  /** The longest that a read waits for a replica about whose latency nothing is known. */
+  private static final long PATIENCE = Duration.ofSeconds(1).toNanos();
+
+  private final Map<Integer, Replica> replicas = new HashMap<>();
+  private final HedgeBudget budget;
+  private long requests;
+  private OptionalLong meanLatency = OptionalLong.empty();
+  private long latencyDeviation;
+
+  private static final class Replica {
+    int open;
+    long lastRequest;
+    long lastLatency;
+
+    /**
+     * The lower of its last two latencies, so that one late reply changes nothing; 0 if unknown.
+     */
+    long latency;
+
+    long measuredAt;
+
+    /** Since when it has owed a reply, and has sent none. */
+    OptionalLong silentSince = OptionalLong.empty();
+
+    void measure(long sample, long now) {
+      latency = Math.min(lastLatency, sample);
+      lastLatency = sample;
+      measuredAt = now;
+    }
+
+    boolean isSlowerThan(long other, long now) {
+      return latency > SLOW_FACTOR * other + SLOW_MARGIN
+          && now - measuredAt < Math.min(AVOIDANCE_FACTOR * latency, MAX_AVOIDANCE);
+    }
+
+    long silence(long now) {
+      return now - silentSince.orElse(now);
+    }
+  }
+
+  public ReplicaSet(long now) {
+    this.budget = new HedgeBudget(now);
+  }
+
+  private Replica replica(int rank) {
+    return replicas.computeIfAbsent(rank, first -> new Replica());
+  }
+
+  /** Returns the best of these replicas for a read. Equally good ones take turns. */
+  public synchronized int choose(List<Integer> ranks, long now) {
+    long fastest =
+        ranks.stream()
+            .map(this::replica)
+            .filter(each -> each.latency > 0)
+            .mapToLong(each -> Math.max(each.latency, each.silence(now)))
+            .min()
+            .orElse(0);
+    Comparator<Replica> order =
+        Comparator.comparing((Replica each) -> each.isSlowerThan(fastest, now))
+            .thenComparingInt(each -> each.open)
+            .thenComparingLong(each -> each.lastRequest);
+    return Collections.min(ranks, Comparator.comparing(this::replica, order));
+  }
+
+  // Requests. Each one that was sent ends with one call of onReply, onFailure or onNotHandled.
+
+  public synchronized void onSent(int rank, long now) {
+    Replica replica = replica(rank);
+    replica.open++;
+    replica.lastRequest = ++requests;
+    replica.silentSince = OptionalLong.of(replica.silentSince.orElse(now));
+  }
+
+  /**
+   * Records a reply.
+   *
+   * @param latency empty if the request has had to wait for its member to start
+   */
+  public synchronized void onReply(int rank, OptionalLong latency, long now) {
+    Replica replica = replica(rank);
+    replica.open--;
+    replica.silentSince = replica.open > 0 ? OptionalLong.of(now) : OptionalLong.empty();
+    latency.ifPresent(sample -> replica.measure(sample, now));
+  }
+
+  /** Records an exception or a timeout. Both count as a latency of the whole timeout. */
+  public synchronized void onFailure(int rank, long timeout, long now) {
+    replica(rank).open--;
+    replica(rank).measure(timeout, now);
+  }
+
+  /** Records the end of a request that says nothing about the speed of its replica. */
+  public synchronized void onNotHandled(int rank) {
+    replica(rank).open--;
+  }
+
+  // Hedging
+
+  /** Records the first reply to a read, with its latency as in {@link #onReply}. */
+  public synchronized void onAnswered(OptionalLong latency) {
+    budget.onAnswered();
+    if (latency.isPresent()) {
+      long mean = meanLatency.orElse(latency.getAsLong());
+      long error = latency.getAsLong() - mean;
+      latencyDeviation =
+          meanLatency.isEmpty() ? mean / 2 : (3 * latencyDeviation + Math.abs(error)) / 4;
+      meanLatency = OptionalLong.of(mean + error / 8);
+    }
+  }
+
+  /** Records a read that has failed, although a second replica has got it too. */
+  public synchronized void onDoubleFailure(long now) {
+    budget.onDoubleFailure(now);
+  }
+
+  /**
+   * Returns how long a read waits before it may go to a second replica. This is TCP's
+   * retransmission timeout (RFC 6298), but it leaves that replica half of the read's timeout.
+   */
+  public synchronized long hedgeDelay(long timeout) {
+    long usual = meanLatency.orElse(PATIENCE) + 4 * latencyDeviation;
+    return Math.min(Math.max(usual, MIN_HEDGE_DELAY), timeout / 2);
+  }
+
+  /**
+   * Returns whether one replica has stopped answering, while another could answer a read in time.
+   * That tells a crash or a pause from an overload, which affects both.
+   */
+  public synchronized boolean seemsDown(int rank, int other, long timeout, long now) {
+    long limit = Math.max(hedgeDelay(timeout), Math.min(timeout / 4, PATIENCE));
+    return replica(rank).silence(now) >= limit
+        && replica(other).silence(now) < limit
+        && replica(other).latency < timeout / 2;
+  }
+
+  /** Pays for giving a late read to a second replica, if the budget allows that. */
+  public synchronized boolean tryHedge(long now) {
+    return budget.tryHedge(0, now);
+  }
+
+  /**
+   * Like {@link #tryHedge}, for a read whose replica {@link #seemsDown}. The budget then lends
+   * enough for all requests that this replica holds.
+   */
+  public synchronized boolean tryHedgeOnCredit(int rank, long now) {
+    return budget.tryHedge(HedgeBudget.MAX_SAVED_HEDGES + replica(rank).open, now);
+  }
+
+  /** Records a hedge that needs no permission, but leaves less of the budget for others. */
+  public synchronized void onFailover() {
+    budget.onFailover();
+  }
+
+  /** Returns whether a read may go to a second replica after the first has thrown. */
+  public synchronized boolean mayRepeat(long now) {
+    return budget.mayRepeat(now);
+  }
+}

@@ -1,0 +1,256 @@
+package io.rankmesh.testkit;
+
+import static io.rankmesh.testing.Waiting.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import io.rankmesh.ActorMesh;
+import io.rankmesh.Ask;
+import io.rankmesh.Gathered;
+import io.rankmesh.Mesh;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.Preparation;
+import io.rankmesh.actor.ServiceSpec;
+import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.testing.Documentation;
+import io.rankmesh.testing.Waiting;
+import io.rankmesh.testkit.ReplicatedCatalog.Command;
+import io.rankmesh.testkit.ReplicatedCatalog.Contains;
+import io.rankmesh.testkit.ReplicatedCatalog.Count;
+import io.rankmesh.topology.Shape;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Services with replicas, and reads of them. Each member replies with its rank. */
+class ReplicatedServiceTest {
+  private final TestMesh mesh = TestMesh.start();
+  private final ActorSystem<?> first = mesh.system();
+  private final CompletableFuture<String> gate = new CompletableFuture<>();
+  private final List<String> steps = new CopyOnWriteArrayList<>();
+  private volatile Work onQuery = rank -> {};
+
+  record Query(ActorRef<Integer> replyTo) implements MeshSerializable {}
+
+  private interface Work {
+    void on(int rank) throws Exception;
+  }
+
+  @AfterEach
+  void stop() {
+    gate.complete("");
+    mesh.close();
+  }
+
+  private ServiceSpec<Query> spec(String shape, Work onStart) {
+    return ServiceSpec.of(
+        "index",
+        shape,
+        Query.class,
+        spawn -> {
+          onStart.on(spawn.rank());
+          return member(spawn.rank());
+        });
+  }
+
+  private Behavior<Query> member(int rank) {
+    return Behaviors.receive(Query.class)
+        .onMessage(
+            Query.class,
+            query -> {
+              onQuery.on(rank);
+              query.replyTo().tell(rank);
+              return Behaviors.same();
+            })
+        .onSignal(
+            PostStop.class,
+            signal -> {
+              steps.add("stop");
+              return Behaviors.same();
+            })
+        .build();
+  }
+
+  private ActorMesh<Query> start(String shape) {
+    ActorMesh<Query> index =
+        Mesh.get(first).service(spec(shape, rank -> {}).withReplicas("replica"));
+    get(index.ask(Integer.class, Query::new).barrier());
+    return index;
+  }
+
+  private static Ask<Integer> read(ActorMesh<Query> members) {
+    return members.ask(Integer.class, Query::new).asReplicaRead();
+  }
+
+  @Test
+  @DisplayName("AM-11: a read has one result for each shard, and a key selects a shard")
+  void resultsHaveTheShapeOfTheShards() {
+    ActorMesh<Query> index = start("replica=2,shard=3");
+    int shard = Shape.of(3).rankOfKey("a");
+    Set<Integer> asked = new HashSet<>();
+
+    Waiting.until(
+        "replies of all ranks",
+        () -> {
+          List<Integer> ranks = get(read(index).gather()).successes();
+          assertThat(ranks).map(rank -> rank % 3).containsExactly(0, 1, 2);
+          asked.addAll(ranks);
+          return asked.size() == 6;
+        });
+    assertThat(get(read(index.slice("replica", 1)).reduce(0, Integer::sum)).valueOrThrow())
+        .isEqualTo(3 + 4 + 5);
+    assertThat(get(read(index.forKey("a")).one())).isIn(shard, shard + 3);
+    assertThat(get(index.forKey("a").ask(Integer.class, Query::new).gather()).successes())
+        .containsExactly(shard, shard + 3);
+    assertThat(
+            get(
+                index
+                    .slice("shard", 2)
+                    .askEach(Integer.class, (rank, replyTo) -> new Query(replyTo))
+                    .asReplicaRead()
+                    .one()))
+        .isIn(2, 5);
+  }
+
+  @Test
+  void aFlowByKeyReachesAllReplicas() {
+    ActorMesh<Query> index = start("shard=3,replica=2");
+    int shard = Shape.of(3).rankOfKey("a");
+    onQuery = rank -> steps.add("query " + rank);
+
+    var flow =
+        index.<String, Integer>flowByKey(
+            1, key -> key, (replicas, key) -> replicas.ask(Integer.class, Query::new));
+
+    assertThat(get(Source.single("a").via(flow).runWith(Sink.head(), first))).isEqualTo(2 * shard);
+    assertThat(steps).containsExactlyInAnyOrder("query " + 2 * shard, "query " + (2 * shard + 1));
+  }
+
+  @Test
+  @DisplayName("AM-11: another replica answers for one that hangs or throws")
+  void anotherReplicaAnswers() {
+    ActorMesh<Query> index = start("replica=2");
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    onQuery =
+        rank -> {
+          if (isFirst.getAndSet(false)) {
+            throw new IllegalStateException("corrupt");
+          }
+        };
+    get(read(index).one());
+
+    isFirst.set(true);
+    onQuery = rank -> steps.add(isFirst.getAndSet(false) ? gate.get() : "answered");
+    get(read(index).withTimeout(Duration.ofDays(1)).one());
+
+    assertThat(steps).contains("answered");
+  }
+
+  @Test
+  void aReadWaitsForTheFirstReplicaThatHasLoaded() {
+    CompletableFuture<String> never = new CompletableFuture<>();
+    Preparation<String> load =
+        Preparation.of(at -> (at.rank() == 1 ? gate : never).get(), Duration.ZERO);
+    ActorMesh<Query> index =
+        Mesh.get(first)
+            .service(
+                ServiceSpec.of(
+                        "index", "replica=2", Query.class, load, (at, value) -> member(at.rank()))
+                    .withReplicas("replica"));
+    CompletableFuture<Integer> early = read(index).one();
+
+    gate.complete("");
+
+    assertThat(get(early)).isEqualTo(1);
+    assertThat(IntStream.range(0, 50).map(i -> get(read(index).one()))).containsOnly(1);
+  }
+
+  @Test
+  @DisplayName("SA-35: a node that leaves keeps its last replica until another one serves")
+  void aLeavingNodeWaitsForAReplica() {
+    start("replica=2");
+    ActorSystem<?> second = mesh.join();
+    Work slowStart =
+        rank -> {
+          steps.add("start");
+          gate.get();
+        };
+    ActorMesh<Query> index =
+        Mesh.get(second).service(spec("replica=2", slowStart).withReplicas("replica"));
+    Waiting.until("readiness", () -> Mesh.get(second).isReady() || steps.contains("start"));
+
+    CompletableFuture<?> left =
+        CompletableFuture.runAsync(() -> mesh.leave(first), Background.OWN_THREAD);
+    Waiting.until("the first move", () -> steps.contains("start"));
+    get(read(index).one());
+    assertThat(steps).containsExactly("stop", "start");
+    gate.complete("");
+    get(left);
+
+    get(index.ask(Integer.class, Query::new).barrier());
+  }
+
+  @Test
+  void mistakesAreRefused() {
+    ServiceSpec<Query> plain = spec("shard=3,replica=2", rank -> {});
+    assertThatThrownBy(() -> plain.withReplicas("copy")).hasMessageContainingAll("index", "copy");
+    ActorMesh<Query> index = start("shard=3,replica=2");
+    assertThatThrownBy(() -> Mesh.get(first).service(plain)).hasMessageContaining("replicas");
+    assertThatThrownBy(read(index)::one).hasMessageContaining("forKey");
+    assertThatThrownBy(index.forKey("a").ask(Integer.class, Query::new)::one)
+        .hasMessageContaining("asReplicaRead");
+
+    ActorMesh<Query> withoutReplicas = Mesh.get(mesh.join()).service(plain);
+
+    assertThatThrownBy(() -> read(withoutReplicas)).hasMessageContaining("withReplicas");
+    assertThat(get(withoutReplicas.ask(Integer.class, Query::new).gather()).failures())
+        .hasSize(6)
+        .allMatch(failure -> failure.contains("replicas"));
+  }
+
+  @Test
+  void theGuideShowsTheTestedService() {
+    Documentation.assertJavaIsPartOf(
+        "docs/how-to/replicate-a-service.md",
+        Path.of("src/test/java/io/rankmesh/testkit/ReplicatedCatalog.java"),
+        Path.of("src/test/java/io/rankmesh/testkit/ReplicatedServiceTest.java"));
+  }
+
+  @Test
+  void theGuidesReadersSeeTheirOwnWrites() {
+    List<String> log = new CopyOnWriteArrayList<>(List.of("apple", "plum"));
+    ActorMesh<Command> catalog = ReplicatedCatalog.init(first, log);
+
+    Gathered<Integer> counts =
+        catalog.ask(Integer.class, Count::new).asReplicaRead().gather().join();
+    int total = counts.successes().stream().mapToInt(count -> count).sum();
+    assertThat(total).isEqualTo(2);
+
+    log.add("pear");
+    int position = log.size();
+    boolean isThere =
+        catalog
+            .forKey("pear")
+            .ask(Boolean.class, replyTo -> new Contains("pear", position, replyTo))
+            .asReplicaRead()
+            .one()
+            .join();
+    assertThat(isThere).isTrue();
+  }
+}
