@@ -147,8 +147,8 @@ public final class ServiceSpec<M> {
    * <ul>
    *   <li>The ranks spread over all nodes, and the replicas of a shard run on different ones if
    *       there are enough.
-   *   <li>A planned move or restart of a shard's last serving replica waits for another one that is
-   *       on its way. A node that shuts down waits for that up to its {@link #leaveTimeout}.
+   *   <li>A planned move or restart of a shard's last serving replica waits until another one
+   *       serves. A node that shuts down waits for that up to its {@link #leaveTimeout}.
    *   <li>{@code ActorMesh.forKey} selects a shard, and {@code Ask.asReplicaRead} asks one replica
    *       of each.
    * </ul>

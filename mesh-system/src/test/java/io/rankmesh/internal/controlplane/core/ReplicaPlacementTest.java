@@ -163,16 +163,34 @@ class ReplicaPlacementTest {
   }
 
   @Test
-  void aReplicaThatFailsEverywhereHoldsUpNoMove() {
+  @DisplayName("SA-35: while no member can start, a restart of all ranks spares the last replica")
+  void aRestartWaitsForAFailingReplica() {
     shape = Shape.parse("replica=2");
-    hosts.fails = (node, rank) -> rank == 1;
     join("1", "a", "b");
-    int before = hosts.starts;
+    hosts.fails = (node, rank) -> rank == 0;
+    hosts.obey();
+    hosts.starts = 0;
 
-    scene.restart(TRAIN, 0);
+    scene.restart(TRAIN, 1);
+    hosts.obey();
+    assertThat(hosts.starts).isZero();
+    hosts.fails = (node, rank) -> false;
     hosts.obey();
 
-    assertThat(hosts.starts).isEqualTo(before + 1);
+    assertThat(hosts.starts).isPositive();
+  }
+
+  @Test
+  void aReleaseThatMendsAFailingReplicaBecomesReady() {
+    shape = Shape.parse("replica=2");
+    hosts.hasPreparation = true;
+    hosts.fails = (node, rank) -> node.equals("a") && rank == 1;
+    join("1", "a");
+
+    join("2", "x");
+
+    assertThat(hosts.isReady("x", TRAIN)).isTrue();
+    assertThat(scene.status(TRAIN).isUp()).isTrue();
   }
 
   @Test

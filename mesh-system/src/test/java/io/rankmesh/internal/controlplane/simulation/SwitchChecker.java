@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 
 /**
  * Checks that one control plane stops a serving member only after it has heard that the rank is
- * prepared, and not while it is the last of its shard and another replica is on its way. It looks
- * at each decision at once, because its effect may wait long for the store.
+ * prepared, and not while it is the last serving replica of its shard. It looks at each decision at
+ * once, because its effect may wait long for the store.
  */
 final class SwitchChecker {
   private final Mesh mesh;
@@ -85,13 +85,12 @@ final class SwitchChecker {
     WorldState world = state().world(proc.id().world()).orElseThrow();
     List<ProcSlot> others =
         world.ranks().get(RankSet.of(world.layout().otherReplicas(proc.rank())));
-    if (others.stream().anyMatch(world.members()::isServing)) {
-      mesh.seen.add("replica switch");
-    } else {
+    if (!others.isEmpty()) {
       mesh.checker.check(
-          others.stream().allMatch(world.members()::isFailing),
+          others.stream().anyMatch(world.members()::isServing),
           "%s is stopped, although it is the last replica that serves",
           proc);
+      mesh.seen.add("replica switch");
     }
   }
 

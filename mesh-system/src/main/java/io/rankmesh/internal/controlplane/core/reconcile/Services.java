@@ -340,7 +340,7 @@ public final class Services {
     ServiceMembers members = world.members();
     return members.on(host, ServiceReport::isSettling)
         || world.ranks().get(arriving(world, host)).stream()
-            .anyMatch(slot -> members.whyStuck(slot).isEmpty())
+            .anyMatch(slot -> !members.isBlockedByFailure(slot))
         || world.hosts().processesOn(host).stream().anyMatch(members::isLoading);
   }
 

@@ -92,19 +92,30 @@ public record ServiceMembers(HostPool pool, WorldState world) {
   }
 
   /**
-   * Returns whether a member is the last of its shard that serves, and another replica can be
-   * expected to serve later. A planned stop then waits for that replica.
+   * Returns whether a planned stop of a member must wait, because it is the last of several
+   * replicas that serves. That includes a wait for a failing replica, whose error the next start of
+   * this one may well share.
    *
    * @param stopping the ranks that are about to be stopped
    */
   public boolean awaitsReplica(ProcSlot slot, Set<Integer> stopping) {
-    if (!isServing(slot)) {
-      return false;
-    }
-    List<ProcSlot> others =
-        world.ranks().get(RankSet.of(world.layout().otherReplicas(slot.rank())));
-    return others.stream().noneMatch(other -> !stopping.contains(other.rank()) && isSteady(other))
-        && others.stream().anyMatch(this::mayRecover);
+    return isServing(slot)
+        && otherReplicas(slot).findAny().isPresent()
+        && otherReplicas(slot)
+            .noneMatch(other -> !stopping.contains(other.rank()) && isSteady(other));
+  }
+
+  /**
+   * Returns whether a member can't move until a failure has been mended: its own or a replica's.
+   */
+  public boolean isBlockedByFailure(ProcSlot slot) {
+    return whyStuck(slot).isPresent()
+        || (awaitsReplica(slot, Set.of())
+            && otherReplicas(slot).anyMatch(other -> failure(other).isPresent()));
+  }
+
+  private Stream<ProcSlot> otherReplicas(ProcSlot slot) {
+    return world.ranks().get(RankSet.of(world.layout().otherReplicas(slot.rank()))).stream();
   }
 
   /** Returns whether a member serves on a reachable host, and its start can no longer fail. */
@@ -112,14 +123,6 @@ public record ServiceMembers(HostPool pool, WorldState world) {
     return isServing(slot)
         && runs(slot, ServiceReport::hasSettledMembers)
         && slot.host().filter(host -> pool.isUnreachable(host.clusterNode())).isEmpty();
-  }
-
-  /** Returns false if a member is stuck, or is failing and has no other host to try. */
-  private boolean mayRecover(ProcSlot slot) {
-    return whyStuck(slot).isEmpty()
-        && (!isFailing(slot)
-            || hosts()
-                .anyMatch(host -> on(host, ServiceReport::isReady) && accepts(host, slot.rank())));
   }
 
   public boolean isAnyLoading() {
