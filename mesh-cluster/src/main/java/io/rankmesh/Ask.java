@@ -85,25 +85,34 @@ public final class Ask<R> {
    * index.ask(Hits.class, replyTo -> new Query(word, replyTo)).asReplicaRead().gather();
    * }</pre>
    *
-   * <p>The result has one reply for each shard. Its ranks are those of the mesh's shape {@linkplain
-   * io.rankmesh.topology.Shape#without without} the dimension of the replicas.
+   * <p>The result has one reply for each shard. Shards are numbered like the ranks of the mesh's
+   * shape {@linkplain io.rankmesh.topology.Shape#without without} the dimension of the replicas,
+   * and the function of {@link ActorMesh#askEach} gets these numbers too. A {@link Reply.Failure}
+   * has the rank of a replica that was asked, and describes the failures of all such replicas.
    *
    * <p>Reads take turns among the replicas, and avoid those that are loading, unreachable or slow.
    * If a replica refuses the request or is known to be gone, the next one is asked at once. If it
    * throws, or takes much longer than usual, a second one is asked too, and the first reply counts.
-   * These are the hedged requests of Dean and Barroso, "The Tail at Scale" (2013). They are limited
-   * to about 3 % of the reads, and pause while they fail too. An error reply counts as a reply. If
-   * no replica serves, the request waits for the first one that does.
+   * An error reply counts as a reply. If no replica serves, the request waits for the first that
+   * does.
    *
-   * @throws IllegalStateException unless the members are those of a service {@linkplain
-   *     io.rankmesh.actor.ServiceSpec#withReplicas with replicas}
+   * <p>These are the hedged requests of Dean and Barroso, "The Tail at Scale" (2013). A node hedges
+   * about 3 % of its reads at most, and hardly any after several have failed on two replicas. A
+   * replica that has sent no reply for half of the timeout counts as down, and the reads that wait
+   * for it move on regardless. So choose a timeout of more than twice your slowest request.
+   *
+   * @throws IllegalStateException unless the handle comes from {@link Mesh#service}, for a service
+   *     {@linkplain io.rankmesh.actor.ServiceSpec#withReplicas with replicas}
    */
   public Ask<R> asReplicaRead() {
-    if (mesh.layout.replicas().isEmpty()) {
+    if (mesh.world().service().isEmpty() || mesh.layout.replicas().isEmpty()) {
       throw new IllegalStateException(
-          mesh + " has no replicas: declare their dimension with ServiceSpec.withReplicas");
+          mesh
+              + ": a read needs replicas; get the handle from Mesh.service, with a declaration that calls withReplicas");
     }
-    return new Ask<>(mesh, messages, timeout, idleTimeout, true);
+    return isReplicaRead
+        ? this
+        : new Ask<>(mesh, messages.byGroup(mesh.layout::shardOf), timeout, idleTimeout, true);
   }
 
   /**

@@ -25,6 +25,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
@@ -40,6 +41,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -75,6 +77,8 @@ class RollingUpdateTest {
 
   /** A request, which gets no reply if its number is negative. */
   record Put(String sender, long number, ActorRef<Long> replyTo) implements MeshSerializable {}
+
+  record Locate(ActorRef<String> replyTo) implements MeshSerializable {}
 
   @AfterEach
   void stop() {
@@ -144,6 +148,51 @@ class RollingUpdateTest {
     get(lost.getWhenTerminated());
     awaitEvenLayout();
     assertThat(violations).isEmpty();
+  }
+
+  @Test
+  @DisplayName(
+      "AM-11: reads of replicas succeed while nobody has noticed the loss of the control plane's node")
+  void readsOutlastACrash() {
+    String blindDetector =
+        """
+        akka.cluster.failure-detector.acceptable-heartbeat-pause = 1h
+        akka.remote.artery.advanced.test-mode = on
+        """;
+    IntStream.range(0, 3).forEach(i -> replicas(start(ReservedPorts.next(), 1, blindDetector)));
+    ActorSystem<Void> lost = nodes.get(0);
+    List<ActorSystem<Void>> others = nodes.subList(1, 3);
+    awaitEvenLayout();
+    Waiting.untilAsserted(
+        () ->
+            assertThat(get(replicas(lost).ask(String.class, Locate::new).gather()).successes())
+                .hasSize(3)
+                .doesNotHaveDuplicates());
+    others.forEach(node -> get(replicas(node).ask(String.class, Locate::new).barrier()));
+
+    others.forEach(node -> Network.disconnect(node, lost.address()));
+    try {
+      for (ActorSystem<Void> node : others) {
+        Ask<String> read = replicas(node).ask(String.class, Locate::new).asReplicaRead();
+        assertThat(Stream.generate(read.withTimeout(Duration.ofDays(1))::one).limit(100).toList())
+            .allSatisfy(reply -> assertThat(get(reply)).isNotEqualTo(Nodes.address(lost)));
+      }
+    } finally {
+      others.forEach(node -> Network.reconnect(node, lost.address()));
+    }
+  }
+
+  private static ActorMesh<Locate> replicas(ActorSystem<Void> node) {
+    Behavior<Locate> member =
+        Behaviors.receiveMessage(
+            locate -> {
+              locate.replyTo().tell(Nodes.address(node));
+              return Behaviors.same();
+            });
+    return Mesh.get(node)
+        .service(
+            ServiceSpec.of("copies", "replica=3", Locate.class, spawn -> member)
+                .withReplicas("replica"));
   }
 
   @Test

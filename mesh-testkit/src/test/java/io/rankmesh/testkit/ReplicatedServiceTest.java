@@ -25,12 +25,14 @@ import io.rankmesh.testkit.ReplicatedCatalog.Command;
 import io.rankmesh.testkit.ReplicatedCatalog.Contains;
 import io.rankmesh.testkit.ReplicatedCatalog.Count;
 import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -118,14 +120,35 @@ class ReplicatedServiceTest {
     assertThat(get(read(index.forKey("a")).one())).isIn(shard, shard + 3);
     assertThat(get(index.forKey("a").ask(Integer.class, Query::new).gather()).successes())
         .containsExactly(shard, shard + 3);
-    assertThat(
-            get(
-                index
-                    .slice("shard", 2)
-                    .askEach(Integer.class, (rank, replyTo) -> new Query(replyTo))
-                    .asReplicaRead()
-                    .one()))
-        .isIn(2, 5);
+  }
+
+  @Test
+  void askEachGetsTheNumbersOfTheShards() {
+    Set<Integer> numbers = ConcurrentHashMap.newKeySet();
+    Ask<Integer> each =
+        start("shard=3,replica=2")
+            .askEach(
+                Integer.class,
+                (shard, replyTo) -> {
+                  numbers.add(shard);
+                  return new Query(replyTo);
+                });
+
+    assertThat(get(each.asReplicaRead().gather()).successes())
+        .map(rank -> rank / 2)
+        .containsExactly(0, 1, 2);
+    assertThat(numbers).containsOnly(0, 1, 2);
+  }
+
+  @Test
+  void aKeySelectsTheSameShardThroughTheServicesWorld() {
+    ActorMesh<Query> index = start("shard=3,replica=2");
+
+    ActorMesh<Query> found =
+        get(mesh.mesh().world(new WorldId("index"))).actors("index", Query.class);
+
+    assertThat(found.forKey("a").slice()).isEqualTo(index.forKey("a").slice());
+    assertThatThrownBy(() -> read(found)).hasMessageContaining("Mesh.service");
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
 import java.util.function.LongConsumer;
 
 /**
@@ -24,6 +25,11 @@ public sealed interface AskMessages<M, R> {
 
   /** Creates and serializes the messages. */
   Prepared prepare(Caller caller);
+
+  /** Returns the request in which a recipient's message depends on its group, not its position. */
+  default AskMessages<M, R> byGroup(IntUnaryOperator groupOf) {
+    return this;
+  }
 
   /**
    * The messages of a request, ready to send.
@@ -57,6 +63,12 @@ public sealed interface AskMessages<M, R> {
     public Prepared prepare(Caller caller) {
       return new Prepared(
           caller.withOwnRefs(message), Optional.empty(), /* expectsStatus= */ false);
+    }
+
+    @Override
+    public AskMessages<M, R> byGroup(IntUnaryOperator groupOf) {
+      return new OfEach<>(
+          replies, (position, replyTo) -> message.apply(groupOf.applyAsInt(position), replyTo));
     }
   }
 

@@ -202,17 +202,16 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
             || repeat(serves(rank) && !isRepeated && replicas.mayRepeat(now));
       }
       Attempt late = awaited.get();
-      if (!serves(rank) || now - late.sentAt < hedgeDelay()) {
+      if (now - late.sentAt < hedgeDelay()) {
         return false;
       }
       if (!replicas.seemsDown(late.rank, rank, outlet().timeout(), now)) {
-        return repeat(!isRepeated && replicas.tryHedge(now));
+        return repeat(serves(rank) && !isRepeated && replicas.tryHedge(now));
       }
-      if (outlet().hasBegun(late.position)) { // so this request may be what blocks the member
-        return repeat(!isRepeated && replicas.tryHedgeOnCredit(late.rank, now));
-      }
-      replicas.onFailover();
-      return true;
+      // The next replica may serve by now, because this node's copy of the world can be stale.
+      return outlet().hasBegun(late.position)
+          ? repeat(!isRepeated && replicas.tryFailover(late.rank, /* hasBegun= */ true, now))
+          : replicas.tryFailover(late.rank, /* hasBegun= */ false, now);
     }
 
     private boolean repeat(boolean isAllowed) {

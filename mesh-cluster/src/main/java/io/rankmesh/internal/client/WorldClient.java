@@ -16,6 +16,7 @@ import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.host.ServiceLayout;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.topology.ProcId.ProcAddress;
@@ -72,6 +73,14 @@ public record WorldClient(WorldWatch watch, Router router, Directory directory) 
   /** Returns the service, if this is a connection to one. */
   public Optional<ServiceClient> service() {
     return directory instanceof ServiceClient service ? Optional.of(service) : Optional.empty();
+  }
+
+  /** Returns the dimension that holds replicas, if the world is a service that has one. */
+  public Optional<String> replicas() {
+    return service()
+        .map(ServiceClient::layout)
+        .orElseGet(() -> ServiceLayout.of(shape(), watch.state().summary().labels()))
+        .replicas();
   }
 
   /** Returns the members of an actor mesh. */

@@ -14,14 +14,14 @@ final class HedgeBudget {
   /** The price of a hedge, in answered reads. */
   private static final int READS_PER_HEDGE = 33;
 
-  static final int MAX_SAVED_HEDGES = 10;
+  private static final int MAX_BALANCE = 10 * READS_PER_HEDGE;
 
   /** How many reads may fail on two replicas at once. One more may after each interval. */
   private static final int MAX_DOUBLE_FAILURES = 3;
 
   private static final long FAILURE_INTERVAL = Duration.ofSeconds(20).toNanos();
 
-  private long balance = MAX_SAVED_HEDGES * READS_PER_HEDGE;
+  private long balance = MAX_BALANCE;
   private long failuresExpireAt;
 
   HedgeBudget(long now) {
@@ -29,14 +29,27 @@ final class HedgeBudget {
   }
 
   void onAnswered() {
-    balance = Math.min(balance + 1, MAX_SAVED_HEDGES * READS_PER_HEDGE);
+    balance = Math.min(balance + 1, MAX_BALANCE);
   }
 
-  /** Charges for a hedge, unless the debt is as high as the savings can be. */
-  void onFailover() {
-    if (balance > -MAX_SAVED_HEDGES * READS_PER_HEDGE) {
-      balance -= READS_PER_HEDGE;
+  /** Pays for a hedge, if both limits allow one. */
+  boolean tryHedge(long now) {
+    boolean isAllowed = mayRepeat(now) && balance >= READS_PER_HEDGE;
+    if (isAllowed) {
+      charge();
     }
+    return isAllowed;
+  }
+
+  /**
+   * Pays for a hedge, if necessary on credit. Debts beyond the limit of that credit are forgiven.
+   */
+  void charge() {
+    balance = Math.max(balance - READS_PER_HEDGE, -MAX_BALANCE);
+  }
+
+  boolean hasCredit() {
+    return balance - READS_PER_HEDGE >= -MAX_BALANCE;
   }
 
   void onDoubleFailure(long now) {
@@ -47,18 +60,5 @@ final class HedgeBudget {
   /** Returns false while too many reads have failed on two replicas. */
   boolean mayRepeat(long now) {
     return failuresExpireAt - now <= (MAX_DOUBLE_FAILURES - 1) * FAILURE_INTERVAL;
-  }
-
-  /**
-   * Pays for a hedge, if the limits allow one.
-   *
-   * @param overdraft for how many hedges the budget may go into debt, which later reads repay
-   */
-  boolean tryHedge(int overdraft, long now) {
-    boolean isAllowed = mayRepeat(now) && balance >= (1L - overdraft) * READS_PER_HEDGE;
-    if (isAllowed) {
-      balance -= READS_PER_HEDGE;
-    }
-    return isAllowed;
   }
 }

@@ -30,8 +30,11 @@ public final class ReplicaSet {
   /** Longer than an ordinary garbage collection, which would otherwise use up the budget. */
   public static final long MIN_HEDGE_DELAY = Duration.ofMillis(50).toNanos();
 
-  /** The longest that a read waits for a replica about whose latency nothing is known. */
-  private static final long PATIENCE = Duration.ofSeconds(1).toNanos();
+  /** The hedge delay until a latency is known. */
+  private static final long INITIAL_HEDGE_DELAY = Duration.ofSeconds(1).toNanos();
+
+  /** A replica seems down after this silence, or after half of a read's timeout if that is less. */
+  private static final long MAX_SILENCE = Duration.ofSeconds(5).toNanos();
 
   private final Map<Integer, Replica> replicas = new HashMap<>();
   private final HedgeBudget budget;
@@ -123,7 +126,9 @@ public final class ReplicaSet {
 
   /** Records the end of a request that says nothing about the speed of its replica. */
   public synchronized void onNotHandled(int rank) {
-    replica(rank).open--;
+    if (--replica(rank).open == 0) {
+      replica(rank).silentSince = OptionalLong.empty();
+    }
   }
 
   // Hedging
@@ -150,7 +155,7 @@ public final class ReplicaSet {
    * retransmission timeout (RFC 6298), but it leaves that replica half of the read's timeout.
    */
   public synchronized long hedgeDelay(long timeout) {
-    long usual = meanLatency.orElse(PATIENCE) + 4 * latencyDeviation;
+    long usual = meanLatency.orElse(INITIAL_HEDGE_DELAY) + 4 * latencyDeviation;
     return Math.min(Math.max(usual, MIN_HEDGE_DELAY), timeout / 2);
   }
 
@@ -159,7 +164,7 @@ public final class ReplicaSet {
    * That tells a crash or a pause from an overload, which affects both.
    */
   public synchronized boolean seemsDown(int rank, int other, long timeout, long now) {
-    long limit = Math.max(hedgeDelay(timeout), Math.min(timeout / 4, PATIENCE));
+    long limit = Math.max(hedgeDelay(timeout), Math.min(timeout / 2, MAX_SILENCE));
     return replica(rank).silence(now) >= limit
         && replica(other).silence(now) < limit
         && replica(other).latency < timeout / 2;
@@ -167,20 +172,23 @@ public final class ReplicaSet {
 
   /** Pays for giving a late read to a second replica, if the budget allows that. */
   public synchronized boolean tryHedge(long now) {
-    return budget.tryHedge(0, now);
+    return budget.tryHedge(now);
   }
 
   /**
-   * Like {@link #tryHedge}, for a read whose replica {@link #seemsDown}. The budget then lends
-   * enough for all requests that this replica holds.
+   * Returns whether a read may leave a replica that {@link #seemsDown}. If so, it is charged like a
+   * hedge, but on credit.
+   *
+   * @param hasBegun whether that replica has begun the request. Only then can the request itself be
+   *     the reason for the silence: it may be harmful or, if it is the only one there, expensive.
    */
-  public synchronized boolean tryHedgeOnCredit(int rank, long now) {
-    return budget.tryHedge(HedgeBudget.MAX_SAVED_HEDGES + replica(rank).open, now);
-  }
-
-  /** Records a hedge that needs no permission, but leaves less of the budget for others. */
-  public synchronized void onFailover() {
-    budget.onFailover();
+  public synchronized boolean tryFailover(int rank, boolean hasBegun, long now) {
+    boolean isAllowed =
+        !hasBegun || (budget.mayRepeat(now) && (replica(rank).open > 1 || budget.hasCredit()));
+    if (isAllowed) {
+      budget.charge();
+    }
+    return isAllowed;
   }
 
   /** Returns whether a read may go to a second replica after the first has thrown. */

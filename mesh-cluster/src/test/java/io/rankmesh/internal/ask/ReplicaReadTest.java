@@ -91,6 +91,37 @@ class ReplicaReadTest {
   }
 
   @Test
+  void aReplicaTakesOverAlthoughNobodyHasReportedThatItServes() {
+    second.isBelievedToLoad = true;
+    first.state = State.SILENT;
+
+    assertThat(run(100, 50, GOOD)).allMatch(Read::isAnswered);
+  }
+
+  @Test
+  void aLargeFailoverLeavesRoomForTheNextOne() {
+    for (Member member : shard.members) {
+      member.millis = read -> 100;
+      member.isConcurrent = true;
+    }
+    for (int open : List.of(400, 20, 20)) {
+      first.state = State.UP;
+      run(200, 50, GOOD);
+      shard.in(50, () -> first.state = State.SILENT);
+
+      assertThat(run(open, 0, GOOD)).allMatch(Read::isAnswered);
+    }
+  }
+
+  @Test
+  void theReadsBehindAnExpensiveOneAreNotAllHedged() {
+    Random random = new Random(1);
+    shard.members.forEach(member -> member.millis = read -> random.nextInt(100) == 0 ? 300 : 1);
+
+    assertThat(repeated(run(10_000, 3, GOOD))).isLessThan(500);
+  }
+
+  @Test
   void aReplicaGetsReadsAgainAfterItsPause() {
     first.state = State.SILENT;
     run(100, 100, GOOD);
@@ -141,7 +172,7 @@ class ReplicaReadTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {100, 300, 700})
+  @ValueSource(longs = {100, 300, 490})
   @DisplayName("AM-11: hedges add less than 5 % to a load in which every tenth read is expensive")
   void hedgesAreFew(long expensive) {
     Random random = new Random(expensive);

@@ -46,6 +46,7 @@ final class SimulatedShard {
     ToLongFunction<Read> millis = read -> 10;
     boolean isConcurrent;
     boolean alwaysThrows;
+    boolean isBelievedToLoad;
     int received;
     private long busyUntil;
   }
@@ -112,7 +113,8 @@ final class SimulatedShard {
               rank -> replicas,
               rank ->
                   Optional.of(members.get(rank))
-                      .filter(member -> member.state != State.UNREACHABLE)
+                      .filter(
+                          member -> member.state != State.UNREACHABLE && !member.isBelievedToLoad)
                       .map(member -> member.node),
               ReplySink.<Integer>stream(
                   (shard, reply) -> {
