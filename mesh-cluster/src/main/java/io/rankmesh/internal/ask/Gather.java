@@ -381,7 +381,7 @@ public final class Gather<R, T> implements WorldWatch.Listener {
     }
   }
 
-  /** Holds the message, so the gather itself keeps no reference to it. */
+  /** The prepared request. It stays in memory only if the fanout keeps it to send it later. */
   private final class Requests implements Fanout.Outlet {
     private final Function<int[], List<Receipt>> post;
 
