@@ -76,6 +76,8 @@
     <scala.version>2.13.18</scala.version>
     <config.version>1.4.10</config.version>
     <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry-agent.version>2.34.0</opentelemetry-agent.version>
     <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
@@ -103,6 +105,13 @@
         <groupId>io.rankmesh</groupId>
         <artifactId>mesh-bom</artifactId>
         <version>${project.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-bom</artifactId>
+        <version>${opentelemetry.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -2,6 +2,7 @@ package io.rankmesh;
 
 import akka.Done;
 import io.rankmesh.internal.ask.AskMessages;
+import io.rankmesh.internal.ask.AskTelemetry;
 import io.rankmesh.internal.ask.AskTimeout;
 import io.rankmesh.internal.ask.Fanout;
 import io.rankmesh.internal.ask.Gather;
@@ -10,6 +11,7 @@ import io.rankmesh.internal.ask.ReplySink;
 import io.rankmesh.internal.client.ServiceClient;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
+import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.topology.ValueMesh;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,6 +32,9 @@ import java.util.function.Function;
  * <p>The timeout starts when the request is sent, and includes the transfer of the request and of
  * the replies. A member skips a request whose {@linkplain #withTimeout timeout} has passed, so it
  * recovers from an overload instead of working for callers that have given up.
+ *
+ * <p>If the caller is in an OpenTelemetry trace, so are the handlers of the request and the
+ * dependent actions of the result. The ask has a span, with a child for each member.
  *
  * @param <R> type of the replies
  */
@@ -206,21 +211,22 @@ public final class Ask<R> {
     return ask(ReplySink.gather(size(), all -> result.apply(all.valuesOrThrow())));
   }
 
-  private <T> CompletableFuture<T> ask(ReplySink<R, T> sink) {
-    if (!isReplicaRead) {
-      return ask(Fanout.ALL, sink);
+  private <T> CompletableFuture<T> ask(ReplySink<R, T> result) {
+    Trace caller = Trace.current();
+    Optional<AskTelemetry> telemetry = AskTelemetry.start(mesh.world(), mesh.members, caller);
+    Fanout fanout = Fanout.ALL;
+    ReplySink<R, T> sink = telemetry.map(it -> it.ofResult(result)).orElse(result);
+    if (isReplicaRead) {
+      ServiceClient service = mesh.world().service().orElseThrow();
+      ReplicaRead<R, T> read =
+          new ReplicaRead<>(
+              mesh.slice(), mesh.layout, service::replicasOf, service::servingNode, sink);
+      fanout = read;
+      sink = read;
     }
-    ServiceClient service = mesh.world().service().orElseThrow();
-    ReplicaRead<R, T> read =
-        new ReplicaRead<>(
-            mesh.slice(), mesh.layout, service::replicasOf, service::servingNode, sink);
-    return ask(read, read);
-  }
-
-  private <T> CompletableFuture<T> ask(Fanout fanout, ReplySink<R, T> sink) {
     return Gather.ask(
         mesh.world(),
-        Callbacks.threads(),
+        caller.wrap(Callbacks.threads()),
         new Gather.Request<>(
             mesh.members,
             messages,
@@ -228,7 +234,8 @@ public final class Ask<R> {
             idleTimeout.orElse(timeout),
             LocalProcs.currentActor(),
             fanout,
-            sink));
+            sink,
+            telemetry));
   }
 
   /** Receives replies as they arrive. Called with one reply at a time. */

@@ -178,11 +178,23 @@ class ArchitectureTest {
                             "io.rankmesh.internal.error",
                             "io.rankmesh.internal.time",
                             "io.rankmesh.internal.stacks",
+                            "io.rankmesh.internal.telemetry",
                             "io.rankmesh.internal.feed",
                             "io.rankmesh.internal.view",
                             "io.rankmesh.internal.concurrent",
                             "io.rankmesh.internal.os",
                             "io.rankmesh.internal.shell"))))
+        .check(MAIN);
+  }
+
+  @Test
+  void needsOpenTelemetryInOneClassOnly() {
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*[.]OpenTelemetryTrace([$].*)?")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.opentelemetry..")
         .check(MAIN);
   }
 

@@ -37,6 +37,7 @@ import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.internal.settings.MeshProps;
+import io.rankmesh.internal.telemetry.ServiceTelemetry;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.internal.wire.TypedSelection;
@@ -168,9 +169,11 @@ public final class ProcAgent {
             setup.proc(), ledger, events, retention, actors::activity, actors::childrenOf);
     supervisor = new Supervisor(context, timers, setup, events);
     Handover handover = new Handover(context, timers, setup, actors, messaging);
+    ServiceTelemetry telemetry = ServiceTelemetry.get(context.getSystem());
     member =
         service.map(
-            declared -> new ServiceMember<>(declared, timers, setup, ledger, actors, messaging));
+            declared ->
+                new ServiceMember<>(declared, timers, setup, ledger, actors, messaging, telemetry));
     stop =
         new ProcStop(
             context,

@@ -98,8 +98,9 @@ public interface Ports {
   Optional<CastPoint> currentCast();
 
   /**
-   * Returns the headers of the message that this actor is handling now. Empty when the message has
-   * none, and when the actor is not handling a message.
+   * Returns the headers of the message that this actor is handling now. In an OpenTelemetry trace,
+   * they include those of W3C Trace Context. Empty when the message has none, and when the actor is
+   * not handling a message.
    */
   Labels currentHeaders();
 

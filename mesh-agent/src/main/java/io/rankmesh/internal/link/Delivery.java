@@ -1,6 +1,7 @@
 package io.rankmesh.internal.link;
 
 import io.rankmesh.actor.Ports.CastPoint;
+import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.topology.Labels;
 import java.util.Optional;
 
@@ -28,6 +29,11 @@ public abstract class Delivery { // a class: instanceof is faster than for an in
 
   /** Returns the message. Called after {@link #begin}, by the actor that handles the message. */
   public abstract Object message();
+
+  /** Returns the trace in which the handler runs. Called after {@link #begin}. */
+  public Trace trace() {
+    return Trace.of(headers());
+  }
 
   /** Returns how the message was cast, or empty if it was sent to this actor alone. */
   public Optional<CastPoint> cast() {

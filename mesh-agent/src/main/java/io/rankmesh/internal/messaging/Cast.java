@@ -7,6 +7,7 @@ import io.rankmesh.internal.link.UndeliveredLog;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.SendMemory;
 import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
@@ -104,6 +105,11 @@ public final class Cast {
             router.body(message.getClass(), payload)));
   }
 
+  /** Returns the class of the first receiver's message. */
+  public Class<?> type() {
+    return messageFor(0).here().type();
+  }
+
   /** Returns the memory that the envelopes need until their outcome, in bytes. */
   public long sizeBytes() {
     return payloadBytes + (long) SendMemory.ENVELOPE_BYTES * receivers.size();
@@ -129,11 +135,7 @@ public final class Cast {
   public void send(Consumer<Undeliverable> onReturned, Executor executor) {
     Consumer<ReturnedMessage> handler = guarded(onReturned);
     Executor caller = thisThreadOr(executor);
-    send(
-        receivers.positions(),
-        Router.CLIENT,
-        Optional.empty(),
-        message -> caller.execute(() -> handler.accept(message)));
+    send(message -> caller.execute(() -> handler.accept(message)));
   }
 
   /**
@@ -142,8 +144,13 @@ public final class Cast {
   public CompletableFuture<Done> deliver(Consumer<Undeliverable> onReturned, Executor executor) {
     Outcome outcome =
         new Outcome(router, receivers.size(), guarded(onReturned), thisThreadOr(executor));
-    send(receivers.positions(), Router.CLIENT, Optional.empty(), outcome);
+    send(outcome);
     return outcome.future();
+  }
+
+  private void send(Outgoing.Listener listener) {
+    Labels trace = Trace.current().headers();
+    send(receivers.positions(), Router.CLIENT, trace, Optional.empty(), listener);
   }
 
   /**
@@ -151,8 +158,12 @@ public final class Cast {
    * same order. They are requests if {@code replyTo} is present.
    */
   public List<Receipt> send(
-      int[] positions, ActorId sender, Optional<ReplyAddress> replyTo, Outgoing.Listener listener) {
-    Headers headers = new Headers(Labels.none(), receivers.slice(), replyTo, Optional.empty());
+      int[] positions,
+      ActorId sender,
+      Labels labels,
+      Optional<ReplyAddress> replyTo,
+      Outgoing.Listener listener) {
+    Headers headers = new Headers(labels, receivers.slice(), replyTo, Optional.empty());
     List<Outgoing> envelopes = new ArrayList<>(positions.length);
     Receivers.Located located = receivers.locate();
     for (int position : positions) {

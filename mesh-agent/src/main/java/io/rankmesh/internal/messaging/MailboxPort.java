@@ -10,6 +10,7 @@ import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.routing.AskFailure;
 import io.rankmesh.protocol.routing.MessageBody;
@@ -111,7 +112,10 @@ public final class MailboxPort implements InboundPort {
     } else if (kind == Kind.GUARDED) {
       receiver.tell(arrival);
     } else if (arrival.begin()) {
-      receiver.tell(arrival.message());
+      Trace.Scope trace = arrival.trace().enter(); // a Java agent passes it on to the receiver
+      try (trace) {
+        receiver.tell(arrival.message());
+      }
     }
     if (isClosed && arrival.request != null) { // a concurrent close() may have missed this request
       requests.failAll(cause(Optional.empty()));
@@ -235,7 +239,7 @@ public final class MailboxPort implements InboundPort {
       }
       boolean begins = claim();
       if (request != null) {
-        request.onDequeued(begins);
+        request.onDequeued(begins, super.trace());
       }
       if (begins) {
         confirm();
@@ -246,6 +250,11 @@ public final class MailboxPort implements InboundPort {
     @Override
     public final Object message() {
       return request == null ? content() : request.withReplyReference(content());
+    }
+
+    @Override
+    public final Trace trace() {
+      return request == null ? super.trace() : request.trace();
     }
 
     @Override

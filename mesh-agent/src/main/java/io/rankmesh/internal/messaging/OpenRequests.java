@@ -10,7 +10,9 @@ import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.routing.AskFailure;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
@@ -48,6 +50,8 @@ public final class OpenRequests {
 
   /** The lane for failure reports, so that they do not wait behind replies. */
   private static final String FAILURES = "failures";
+
+  private static final String TOO_LATE = "no reply within the timeout";
 
   /** Time after an ask's timeout at which its caller has certainly stopped waiting. */
   private static final long LATE = Duration.ofSeconds(1).toNanos();
@@ -117,7 +121,7 @@ public final class OpenRequests {
       long now = AwakeClock.nanos();
       if (now - sweptAt > LATE) {
         sweptAt = now;
-        open.stream().filter(request -> request.isOverdue(now)).forEach(Request::close);
+        open.stream().filter(request -> request.isOverdue(now)).forEach(it -> it.close(TOO_LATE));
       }
       Request request = new Request(this, arrival, now);
       open.add(request);
@@ -167,11 +171,13 @@ public final class OpenRequests {
     private final ActorId actor;
     private final int rank;
     private final ReplyAddress replyTo;
+    private final Class<?> type;
     private final String name;
     private final long arrivedAt;
     private final AskLog.Ask ask;
     private final AtomicBoolean isSettled = new AtomicBoolean();
     private volatile boolean hasBegun;
+    private volatile Trace trace = Trace.NONE;
 
     private Request(OfPort port, MailboxPort.Arrival arrival, long now) {
       MessageEnvelope envelope = arrival.envelope();
@@ -180,27 +186,52 @@ public final class OpenRequests {
       this.rank = actor.owner().rank().value();
       this.replyTo = envelope.headers().replyTo().orElseThrow();
       Template.check(arrival.content(), replyTo);
+      this.type = arrival.content().getClass();
       this.name = ReplyRefs.nameOf(replyTo.ask(), rank);
       this.arrivedAt = now;
-      this.ask = log.onRequest(envelope, arrival.content().getClass(), now);
+      this.ask = log.onRequest(envelope, type, now);
     }
 
     /**
      * Records whether the actor handles the request. Closes the request if not, because it has then
      * been returned to its sender or will be retransmitted.
      */
-    void onDequeued(boolean begins) {
+    void onDequeued(boolean begins, Trace caller) {
       hasBegun = begins;
-      if (!begins) {
-        close();
+      if (begins) {
+        trace = caller.hasSpansFor(type) ? startSpan(caller) : caller;
+      } else {
+        close("not delivered");
       }
+    }
+
+    /** Starts a span that lasts from the arrival of the request to its reply. */
+    private Trace startSpan(Trace caller) {
+      Duration waited = AwakeClock.since(arrivedAt);
+      Trace span =
+          caller.startSpan(
+              actor.name() + " " + type.getSimpleName(),
+              Trace.Side.MEMBER,
+              WallClock.now().minus(waited));
+      span.set("mesh.world", actor.world().name());
+      span.set("mesh.actor", actor.name());
+      span.set("mesh.rank", rank);
+      span.set("mesh.mailbox_wait_us", waited.toNanos() / 1000);
+      return span;
+    }
+
+    Trace trace() {
+      return trace;
     }
 
     /** Closes the request and returns true if its timeout has passed at this time of its sender. */
     boolean closeIfExpired(long senderNanos) {
       boolean isExpired = senderNanos - replyTo.sentAtNanos() >= replyTo.timeout().toNanos();
       if (isExpired) {
-        close();
+        router.onExpired(actor);
+        trace.fail("skipped, because its timeout had passed");
+        trace.end(); // a sweep may have closed the request before it had a span
+        close(TOO_LATE);
       }
       return isExpired;
     }
@@ -216,9 +247,10 @@ public final class OpenRequests {
     }
 
     /** Closes the request. Returns false if it was already closed or answered. */
-    private boolean close() {
+    private boolean close(String why) {
       boolean isFirst = isSettled.compareAndSet(false, true);
       if (isFirst) {
+        trace.fail(why);
         forget();
       }
       return isFirst;
@@ -227,6 +259,7 @@ public final class OpenRequests {
     private void forget() {
       refs.close(name, this);
       port.open.remove(this);
+      trace.end();
     }
 
     /**
@@ -247,6 +280,7 @@ public final class OpenRequests {
     private void send(Object reply) {
       long now = AwakeClock.nanos();
       if (isOverdue(now)) {
+        trace.fail(TOO_LATE);
         return;
       }
       port.hasReplied = true;
@@ -257,8 +291,13 @@ public final class OpenRequests {
         value = withoutStatus(reply);
         body = router.serialize(value);
       } catch (RuntimeException | Error e) { // such as an OutOfMemoryError
-        report(AskFailure.invalid(rank, e));
+        AskFailure invalid = AskFailure.invalid(rank, e);
+        trace.fail(invalid.message());
+        report(invalid);
         return;
+      }
+      if (value instanceof AskFailure error) {
+        trace.fail(error.message());
       }
       if (replyTo.node().equals(router.links.self())) {
         boolean needsNoCopy =
@@ -295,7 +334,7 @@ public final class OpenRequests {
     }
 
     private void fail(FailureCause cause) {
-      if (close()) {
+      if (close(cause.toString())) {
         ask.onReply(rank, AwakeClock.nanos());
         if (hasBegun) {
           report(AskFailure.of(rank, cause));

@@ -140,6 +140,17 @@ public final class Outbox {
         : location;
   }
 
+  /** Counts the messages that a member which may come back is not known to have begun. */
+  public int unsettled(Directory directory, ActorId id) {
+    Member member = members.get(new Key(directory, id));
+    if (member == null) {
+      return 0;
+    }
+    synchronized (member) {
+      return member.queue.unsettled();
+    }
+  }
+
   /** Returns the messages that wait for a member, because its owner no longer restarts it. */
   public void abandon(Directory directory, ActorId id, FailureCause why) {
     Member member = members.get(new Key(directory, id));
@@ -257,7 +268,7 @@ public final class Outbox {
       long now = AwakeClock.nanos();
       Location location = unlessClosed(key.directory().locate(key.member()));
       queue.setLocation(location, now);
-      queue.tick(() -> new MemberUnavailable(key.directory().whyUnavailable(key.member())), now);
+      queue.tick(this::expire, now);
       advance();
       if (queue.isEmpty()) {
         isBusy = false;
@@ -266,6 +277,11 @@ public final class Outbox {
           members.remove(key, this);
         }
       }
+    }
+
+    private FailureCause expire() {
+      router.onExpired(key.member());
+      return new MemberUnavailable(key.directory().whyUnavailable(key.member()));
     }
 
     private void advance() {

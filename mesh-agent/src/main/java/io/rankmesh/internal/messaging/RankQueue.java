@@ -335,6 +335,8 @@ final class RankQueue<E extends RankQueue.Entry> {
   /**
    * Permits the next attempt after a refusal, and returns the messages that have waited too long.
    * Gives up on the outcomes from a replaced proc, whose node may never report them.
+   *
+   * @param why called once for each message that has waited too long
    */
   void tick(Supplier<FailureCause> why, long now) {
     awaitsTick = false;
@@ -373,6 +375,11 @@ final class RankQueue<E extends RankQueue.Entry> {
     return !location.equals(new Location.ComingBack(false))
         && Stream.concat(inFlight.stream().limit(1), waiting.stream().limit(1))
             .anyMatch(oldest -> oldest.postedAt - time <= 0);
+  }
+
+  /** Returns the number of messages without an outcome, whether they are in flight or not. */
+  int unsettled() {
+    return waiting.size() + open;
   }
 
   boolean isEmpty() {

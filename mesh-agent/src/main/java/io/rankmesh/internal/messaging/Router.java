@@ -7,6 +7,8 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.telemetry.ServiceTelemetry;
+import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.Payload;
@@ -32,12 +34,15 @@ public final class Router implements Extension {
   private final Function<Payload, Object> reader;
   private final ReplyRefs replies;
   private final OpenRequests requests;
+  private final ServiceTelemetry telemetry;
   private final Outbox outbox = new Outbox(this);
 
   private Router(ActorSystem<?> system) {
+    Trace.findApiIn(system.dynamicAccess().classLoader());
     this.links = Links.get(system);
     this.codec = new PayloadCodec(system);
     this.reader = payload -> codec.decode(payload, Object.class);
+    this.telemetry = ServiceTelemetry.get(system);
     this.replies = new ReplyRefs(system);
     this.requests = new OpenRequests(this, replies);
   }
@@ -60,6 +65,10 @@ public final class Router implements Extension {
 
   public Outbox outbox() {
     return outbox;
+  }
+
+  public ServiceTelemetry telemetry() {
+    return telemetry;
   }
 
   /** Returns the requests that actors on this node have received. */
@@ -104,6 +113,12 @@ public final class Router implements Extension {
         links.sendMemory().admit(message, message.target().port());
     full.ifPresent(message::returned);
     return full.isEmpty();
+  }
+
+  /** Reports a message to a member that this node drops, because its timeout has passed. */
+  public void onExpired(ActorId member) {
+    int rank = member.owner().rank().value();
+    telemetry.of(member.world()).forEach(observer -> observer.onExpired(rank));
   }
 
   private static final class Id extends ExtensionId<Router> {

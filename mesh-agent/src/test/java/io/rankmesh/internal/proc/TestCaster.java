@@ -19,6 +19,7 @@ import io.rankmesh.protocol.routing.AskFailure;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -115,6 +116,7 @@ final class TestCaster {
       cast.send(
           to.positions(),
           Router.CLIENT,
+          Labels.none(),
           Optional.of(
               new ReplyAddress(
                   node.address(),

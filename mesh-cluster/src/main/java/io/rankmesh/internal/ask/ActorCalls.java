@@ -231,7 +231,8 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
             new AskTimeout(Timeouts.limited(idleTimeout), perMib),
             Optional.empty(),
             Fanout.ALL,
-            ReplySink.gather(agents.size(), all -> all)));
+            ReplySink.gather(agents.size(), all -> all),
+            Optional.empty()));
   }
 
   private static boolean isUnanswered(Reply<?> reply) {

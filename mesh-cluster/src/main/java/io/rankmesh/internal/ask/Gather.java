@@ -23,11 +23,13 @@ import io.rankmesh.internal.messaging.Receipt;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.routing.AskFailure;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.List;
@@ -64,6 +66,7 @@ public final class Gather<R, T> implements WorldWatch.Listener {
   private final Receivers receivers;
   private final Fanout fanout;
   private final ReplySink<R, T> sink;
+  private final Optional<AskTelemetry> telemetry;
   private final GatherState<R> state;
   private final SerialExecutor events;
   private final Queue<Cancellable> timers = new ConcurrentLinkedQueue<>();
@@ -94,6 +97,7 @@ public final class Gather<R, T> implements WorldWatch.Listener {
    * @param timeout maximum time for a reply
    * @param idleTimeout maximum time between two replies
    * @param caller the actor that asks; empty if the caller is not an actor on a proc
+   * @param telemetry empty if the request is neither traced nor observed
    */
   public record Request<R, T>(
       Receivers receivers,
@@ -102,7 +106,8 @@ public final class Gather<R, T> implements WorldWatch.Listener {
       AskTimeout idleTimeout,
       Optional<ActorId> caller,
       Fanout fanout,
-      ReplySink<R, T> sink) {}
+      ReplySink<R, T> sink,
+      Optional<AskTelemetry> telemetry) {}
 
   /**
    * How a gather measures time.
@@ -119,8 +124,10 @@ public final class Gather<R, T> implements WorldWatch.Listener {
     this.receivers = request.receivers();
     this.receipts = new AtomicReferenceArray<>(receivers.size());
     this.fanout = request.fanout();
-    this.sink = request.sink();
-    this.state = new GatherState<>(request, world.router().codec());
+    this.telemetry = request.telemetry();
+    this.sink = telemetry.map(it -> it.ofRanks(request.sink())).orElse(request.sink());
+    this.state =
+        new GatherState<>(receivers, request.messages().replies(), world.router().codec(), sink);
     this.events = new SerialExecutor(threads);
     this.ended = world.controlPlaneClient().pending();
     if (sink.onlyCollects() && request.idleTimeout().equals(request.timeout())) {
@@ -154,13 +161,14 @@ public final class Gather<R, T> implements WorldWatch.Listener {
     refs.open(id, handler);
     world.watch().add(this);
     apply(() -> fanout.start(prepare(request, refs, id)));
-    Executor callbacks = ended.isDone() ? Runnable::run : Callbacks.threads();
+    Executor callbacks = ended.isDone() ? Runnable::run : Trace.current().wrap(Callbacks.threads());
     ended.whenComplete(
         (done, error) -> {
           world.watch().remove(this);
           refs.close(id, handler);
           timers.forEach(Cancellable::cancel);
           if (error != null) {
+            telemetry.ifPresent(it -> it.onAbort(error));
             IntStream.range(0, receipts.length())
                 .mapToObj(this::receipt)
                 .forEach(Receipt::withdraw);
@@ -190,8 +198,10 @@ public final class Gather<R, T> implements WorldWatch.Listener {
             request.timeout().isLongRunning());
     ActorId caller = request.caller().orElse(Router.CLIENT);
     Cast cast = messages.cast();
+    Labels trace = telemetry.map(it -> it.onPrepared(cast.type())).orElse(Labels.none());
     return new Requests(
-        positions -> cast.send(positions, caller, Optional.of(replyTo), onReturned(refs, id)));
+        positions ->
+            cast.send(positions, caller, trace, Optional.of(replyTo), onReturned(refs, id)));
   }
 
   private Receipt receipt(int position) {
@@ -212,6 +222,7 @@ public final class Gather<R, T> implements WorldWatch.Listener {
 
   private void onMessage(Object message) {
     if (message instanceof MessageEnvelope reply) {
+      telemetry.ifPresent(it -> it.onArrived(reply.sender().owner().rank().value()));
       unread.add(reply);
       if (deferrable.decrementAndGet() < 0 || reply.body().size() > MAX_DEFERRED_BYTES) {
         enqueue(this::readReplies);
@@ -328,6 +339,7 @@ public final class Gather<R, T> implements WorldWatch.Listener {
     state.releaseHeldBack(known);
     for (int position : state.outstanding()) {
       if (receipt(position).withdraw()) {
+        world.router().onExpired(receivers.member(position));
         state.onUnsent(position);
       } else {
         state.onTimeout(position, expired.get(), known);
@@ -363,6 +375,7 @@ public final class Gather<R, T> implements WorldWatch.Listener {
       boolean isDecided = fanout.advance() || state.isComplete();
       if (isDecided && !hasResult) {
         hasResult = true;
+        telemetry.ifPresent(AskTelemetry::onResult);
         T value = sink.result();
         endIfComplete();
         result.complete(value);
@@ -414,6 +427,7 @@ public final class Gather<R, T> implements WorldWatch.Listener {
       for (int position : positions) {
         state.await(position);
       }
+      telemetry.ifPresent(it -> it.onSent(positions));
       CachedWorld known = world.watch().state();
       if (known.end().isPresent()) {
         enqueue(() -> state.failOutstanding(known.end().get()));

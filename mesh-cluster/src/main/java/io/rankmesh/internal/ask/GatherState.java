@@ -35,11 +35,11 @@ final class GatherState<R> {
   /** The failures that wait for a more precise cause. */
   private final List<AskFailure> heldBack = new ArrayList<>();
 
-  GatherState(Gather.Request<R, ?> request, PayloadCodec codec) {
-    this.receivers = request.receivers();
-    this.type = request.messages().replies();
+  GatherState(Receivers receivers, Class<R> type, PayloadCodec codec, ReplySink<R, ?> sink) {
+    this.receivers = receivers;
+    this.type = type;
     this.codec = codec;
-    this.sink = request.sink();
+    this.sink = sink;
   }
 
   /** Records that the receiver at this position gets the request. */

@@ -24,7 +24,6 @@ import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.concurrent.Futures;
-import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.messaging.Directory;
 import io.rankmesh.internal.messaging.Directory.Location;
 import io.rankmesh.internal.messaging.Directory.Location.Restart;
@@ -32,13 +31,18 @@ import io.rankmesh.internal.messaging.Outbox;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.protocol.PendingRuns;
 import io.rankmesh.internal.replica.ReplicaSet;
+import io.rankmesh.internal.telemetry.ObservedService;
+import io.rankmesh.internal.telemetry.ServiceObserver;
+import io.rankmesh.internal.telemetry.ServiceTelemetry;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.host.ServiceLayout;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.WorldId;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,13 +51,13 @@ import org.slf4j.LoggerFactory;
  * A node's connection to one service, which lasts as long as the node. It tells the {@link Outbox}
  * where the ranks run, in whichever world has the name now. Thread-safe.
  */
-public final class ServiceClient implements Directory {
+public final class ServiceClient implements Directory, ObservedService {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceClient.class);
 
   private final ServiceSpec<?> declaration;
   private final ServiceLayout layout;
   private final WorldWatch watch;
-  private final Links links;
+  private final Router router;
   private final Map<Integer, ReplicaSet> shards = new ConcurrentHashMap<>();
 
   /** The uids of the nodes that have left the cluster, but still have ranks in the cached world. */
@@ -63,23 +67,26 @@ public final class ServiceClient implements Directory {
     this.declaration = declaration;
     this.layout = new ServiceLayout(declaration.shape(), declaration.replicas());
     this.watch = WorldWatch.ofName(client, declaration.id());
-    this.links = Links.get(client.system());
+    this.router = Router.get(client.system());
   }
 
   /** Subscribes to a service. */
   static ServiceClient start(ControlPlaneClient client, ServiceSpec<?> declaration) {
     ServiceClient service = new ServiceClient(client, declaration);
     service.watch.add(service::onChange);
+    ServiceTelemetry.get(client.system()).add(service);
     service.watch.start();
     service.cluster().ifPresent(service::followMembers);
     UnfinishedWork.get(client.system()); // flushes the outbox when the node shuts down
-    Futures.always(client.pending(), Router.get(client.system()).outbox()::close);
+    Futures.always(client.pending(), service.router.outbox()::close);
     return service;
   }
 
   private Optional<Cluster> cluster() {
     ActorSystem<?> system = watch.client().system();
-    return system.classicSystem().hasExtension(Cluster$.MODULE$)
+    // With another provider, hasExtension would repeat the error of any earlier Cluster.get.
+    return system.settings().config().getString("akka.actor.provider").equals("cluster")
+            && system.classicSystem().hasExtension(Cluster$.MODULE$)
         ? Optional.of(Cluster.get(system))
         : Optional.empty();
   }
@@ -136,9 +143,42 @@ public final class ServiceClient implements Directory {
   /** Returns the node of a rank, unless its member is missing, unreachable, loading or failing. */
   public Optional<String> servingNode(int rank) {
     return running(watch.state().rank(rank))
-        .filter(proc -> proc.health() instanceof ProcHealth.Alive)
-        .filter(proc -> !proc.isLoading() && proc.failure().isEmpty())
+        .filter(proc -> stateOf(proc) == MemberState.SERVING)
         .map(ProcInfo::node);
+  }
+
+  @Override
+  public WorldId id() {
+    return declaration.id();
+  }
+
+  @Override
+  public int size() {
+    return layout.shape().size();
+  }
+
+  @Override
+  public MemberState state(int rank) {
+    CachedWorld world = watch.state();
+    return running(world.rank(rank))
+        .filter(proc -> conflictWith(world).isEmpty())
+        .map(ServiceClient::stateOf)
+        .orElse(MemberState.MISSING);
+  }
+
+  private static MemberState stateOf(ProcInfo proc) {
+    if (!(proc.health() instanceof ProcHealth.Alive)) {
+      return MemberState.MISSING;
+    }
+    if (proc.isLoading()) {
+      return MemberState.LOADING;
+    }
+    return proc.failure().isPresent() ? MemberState.FAILING : MemberState.SERVING;
+  }
+
+  @Override
+  public int waitingMessages(int rank) {
+    return router.outbox().unsettled(this, id().proc(rank).actor(id().name(), 0));
   }
 
   private Optional<ProcInfo> running(CachedRank rank) {
@@ -146,7 +186,7 @@ public final class ServiceClient implements Directory {
   }
 
   public WorldClient world() {
-    return new WorldClient(watch, Router.get(watch.client().system()), this);
+    return new WorldClient(watch, router, this);
   }
 
   private void onChange(WorldDiff change) {
@@ -157,7 +197,15 @@ public final class ServiceClient implements Directory {
     change.ranks().stream()
         .boxed()
         .flatMap(rank -> change.after().rank(rank).live().stream())
-        .forEach(proc -> links.known(proc.node(), proc.incarnation().nodeUid()));
+        .forEach(proc -> router.links().known(proc.node(), proc.incarnation().nodeUid()));
+    change.ranks().stream()
+        .filter(rank -> hasMoved(change.before().rank(rank), change.after().rank(rank)))
+        .forEach(rank -> router.telemetry().of(id()).forEach(ServiceObserver::onMove));
+  }
+
+  private static boolean hasMoved(CachedRank before, CachedRank after) {
+    Function<ProcInfo, Long> node = proc -> proc.incarnation().nodeUid();
+    return before.proc().isPresent() && !before.proc().map(node).equals(after.proc().map(node));
   }
 
   @Override

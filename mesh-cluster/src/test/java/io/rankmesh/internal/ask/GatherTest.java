@@ -355,7 +355,8 @@ class GatherTest {
             AskTimeout.fixed(idleTimeout),
             Optional.empty(),
             Fanout.ALL,
-            sink);
+            sink,
+            Optional.empty());
     Gather.Timing timing = new Gather.Timing(this::now, lateReports);
     settled = Gather.ask(world, world.controlPlaneClient().executor(), timing, request);
   }

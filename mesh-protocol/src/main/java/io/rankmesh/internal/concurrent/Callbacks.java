@@ -1,5 +1,6 @@
 package io.rankmesh.internal.concurrent;
 
+import io.rankmesh.internal.telemetry.Trace;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -34,9 +35,9 @@ public final class Callbacks {
   }
 
   /**
-   * Returns a copy of a future for the application, whose dependent actions then run on no thread
-   * of an actor or link. If the application completes or cancels the copy, the original is
-   * cancelled.
+   * Returns a copy of a future for the application, whose dependent actions then run in the
+   * caller's trace, and on no thread of an actor or link. If the application completes or cancels
+   * the copy, the original is cancelled.
    */
   public static <T> CompletableFuture<T> forCaller(CompletableFuture<T> future) {
     return forCaller(future, new CallerFuture<>());
@@ -45,7 +46,7 @@ public final class Callbacks {
   /** Like {@link #forCaller(CompletableFuture)}, with a new instance of a subclass as the copy. */
   public static <T> CompletableFuture<T> forCaller(
       CompletableFuture<T> future, CallerFuture<T> copy) {
-    Background.copy(future, copy, threads());
+    Background.copy(future, copy, Trace.current().wrap(threads()));
     Futures.always(copy, () -> future.cancel(false));
     return copy;
   }

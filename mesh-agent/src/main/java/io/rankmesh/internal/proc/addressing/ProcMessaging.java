@@ -30,6 +30,7 @@ import io.rankmesh.internal.proc.ProcClient;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.Keepalives;
 import io.rankmesh.internal.settings.MeshProps;
+import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
@@ -167,8 +168,10 @@ public final class ProcMessaging implements LinkedProc {
 
   private MessageEnvelope envelope(ActorId sender, Target to, Object message, Labels labels) {
     MessageBody body = addresses.body(to, message);
+    Labels trace = Trace.current().headers();
+    Labels all = trace.isEmpty() ? labels : trace.and(labels);
     return new MessageEnvelope(
-        sender, to.port(), body, labels.isEmpty() ? Headers.NONE : Headers.of(labels));
+        sender, to.port(), body, all.isEmpty() ? Headers.NONE : Headers.of(all));
   }
 
   private Target target(PortId destination) {

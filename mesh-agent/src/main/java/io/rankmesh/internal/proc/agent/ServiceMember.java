@@ -17,6 +17,7 @@ import io.rankmesh.internal.proc.lifecycle.ActorGuard.Failure;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
 import io.rankmesh.internal.proc.lifecycle.UserCode;
+import io.rankmesh.internal.telemetry.ServiceTelemetry;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ResourceMessage.RankStatus;
@@ -76,6 +77,7 @@ public final class ServiceMember<M> {
   private final ActorLedger ledger;
   private final ActorLifecycle actors;
   private final ProcMessaging messaging;
+  private final ServiceTelemetry telemetry;
   private Duration backoff = MIN_BACKOFF;
   private State state = new State.Loading();
   private Phase phase = Phase.PREPARING;
@@ -98,7 +100,8 @@ public final class ServiceMember<M> {
       ProcSetup setup,
       ActorLedger ledger,
       ActorLifecycle actors,
-      ProcMessaging messaging) {
+      ProcMessaging messaging,
+      ServiceTelemetry telemetry) {
     this.member = member;
     this.service = member.service();
     this.id = setup.proc().actor(service.id().name(), 0);
@@ -107,6 +110,7 @@ public final class ServiceMember<M> {
     this.ledger = ledger;
     this.actors = actors;
     this.messaging = messaging;
+    this.telemetry = telemetry;
     this.startedAt = setup.awakeTime();
   }
 
@@ -216,6 +220,7 @@ public final class ServiceMember<M> {
     Optional<Failure> failure = ended.get().guard().unloggedFailure();
     if (!ledger.isStopping()) {
       judgeStart(signal, failure);
+      telemetry.of(id.world()).forEach(observer -> observer.onRestart(id.owner().rank().value()));
     }
     boolean isSuppressed =
         failure.isPresent() && signal instanceof ChildFailed failed && !tryLog(failed.getCause());

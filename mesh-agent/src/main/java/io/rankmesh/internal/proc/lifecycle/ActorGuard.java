@@ -11,6 +11,7 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.admin.Inspection.ActorChildren;
 import io.rankmesh.internal.link.Delivery;
+import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
@@ -124,7 +125,11 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   @Override
   public Behavior<M> aroundStart(TypedActorContext<Object> context, PreStartTarget<M> target) {
     started = Optional.of(Adapter.toClassic(context.asJava()));
-    return mayRun.getAsBoolean() ? run(null, () -> target.start(context)) : Behaviors.empty();
+    // A Java agent would keep a successor and its timers in the trace of the request that failed.
+    Trace.Scope trace = Trace.empty().enter();
+    try (trace) {
+      return mayRun.getAsBoolean() ? run(null, () -> target.start(context)) : Behaviors.empty();
+    }
   }
 
   @Override
@@ -161,7 +166,8 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     }
     handed = delivery;
     hasBegunDelivery = true;
-    try {
+    Trace.Scope trace = delivery.trace().enter();
+    try (trace) {
       return receive(context, delivery.message(), target);
     } catch (RuntimeException e) { // message() runs the constructor of a request's record
       if (isOfService) {

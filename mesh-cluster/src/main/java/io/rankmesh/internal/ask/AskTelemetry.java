@@ -1,0 +1,173 @@
+package io.rankmesh.internal.ask;
+
+import io.rankmesh.Reply;
+import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.messaging.Receivers;
+import io.rankmesh.internal.telemetry.ServiceObserver;
+import io.rankmesh.internal.telemetry.ServiceObserver.AskOutcome;
+import io.rankmesh.internal.telemetry.Trace;
+import io.rankmesh.internal.time.WallClock;
+import io.rankmesh.topology.Labels;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Reports one ask of the application to the caller's trace and to the observers of its service. A
+ * {@link Gather} calls it one event at a time, except for {@link #onArrived} and {@link #onAbort}.
+ *
+ * <p>Times are values of {@link System#nanoTime}, because a pause of this JVM delays the caller
+ * too.
+ */
+public final class AskTelemetry {
+  private final Trace caller;
+  private final List<ServiceObserver> observers;
+  private final Receivers receivers;
+  private final long startedAt = System.nanoTime();
+  private final AtomicBoolean hasEnded = new AtomicBoolean();
+  private volatile Trace span = Trace.NONE;
+
+  // By position.
+  private final long[] sentAt;
+  private final long[] repliedAt;
+
+  private boolean hasSent;
+  private int hedges;
+  private int values;
+  private int failures;
+  private String firstFailure = "";
+
+  private AskTelemetry(Trace caller, List<ServiceObserver> observers, Receivers receivers) {
+    this.caller = caller;
+    this.observers = observers;
+    this.receivers = receivers;
+    this.sentAt = new long[receivers.size()];
+    this.repliedAt = new long[receivers.size()];
+  }
+
+  /** Begins an ask. Returns empty if it is neither part of a trace nor observed. */
+  public static Optional<AskTelemetry> start(WorldClient world, Receivers receivers, Trace caller) {
+    List<ServiceObserver> observers =
+        world.service().isPresent() ? world.router().telemetry().of(world.id()) : List.of();
+    return caller.exists() || !observers.isEmpty()
+        ? Optional.of(new AskTelemetry(caller, observers, receivers))
+        : Optional.empty();
+  }
+
+  /** Starts the span of the ask, and returns the headers for its requests. */
+  Labels onPrepared(Class<?> request) {
+    if (!caller.hasSpansFor(request)) {
+      return caller.headers();
+    }
+    String actor = receivers.member(0).name();
+    String name = "ask " + actor + " " + request.getSimpleName();
+    span = caller.startSpan(name, Trace.Side.CALLER, WallClock.now());
+    span.set("mesh.world", receivers.member(0).world().name());
+    span.set("mesh.actor", actor);
+    return span.headers();
+  }
+
+  /** Records requests. Only a read sends more than once, and then to further replicas. */
+  void onSent(int[] positions) {
+    long now = System.nanoTime();
+    for (int position : positions) {
+      sentAt[position] = now;
+      if (hasSent) {
+        hedges++;
+        observers.forEach(ServiceObserver::onHedge);
+      }
+    }
+    hasSent = true;
+  }
+
+  /** Records when a reply has arrived, because it may be read only together with the last one. */
+  void onArrived(int rank) {
+    int position = receivers.position(rank);
+    if (position >= 0) {
+      repliedAt[position] = System.nanoTime();
+    }
+  }
+
+  /** Returns a sink that also reports the reply or failure of each rank that was asked. */
+  <R, T> ReplySink<R, T> ofRanks(ReplySink<R, T> sink) {
+    return new Observing<>(sink) {
+      @Override
+      void observe(int position, Reply<R> reply) {
+        int rank = receivers.ranks()[position];
+        if (reply instanceof Reply.Failure<R> failure) {
+          span.addFailure(rank, failure.cause());
+          observers.forEach(observer -> observer.onFailure(rank, failure.cause()));
+        } else {
+          long nanos = repliedAt[position] - sentAt[position];
+          observers.forEach(observer -> observer.onReply(rank, nanos));
+        }
+      }
+    };
+  }
+
+  /** Returns a sink that also counts the replies of the result. A read has one for each shard. */
+  public <R, T> ReplySink<R, T> ofResult(ReplySink<R, T> sink) {
+    return new Observing<>(sink) {
+      @Override
+      void observe(int position, Reply<R> reply) {
+        if (!(reply instanceof Reply.Failure<R> failure)) {
+          values++;
+        } else if (++failures == 1) {
+          firstFailure = failure.message();
+        }
+      }
+    };
+  }
+
+  /** Ends the ask before its caller gets the result. The other requests of a read may stay open. */
+  void onResult() {
+    span.set("mesh.replies", values);
+    span.set("mesh.failures", failures);
+    span.set("mesh.hedges", hedges);
+    AskOutcome incomplete = values > 0 ? AskOutcome.PARTIAL : AskOutcome.FAILURE;
+    end(failures == 0 ? AskOutcome.SUCCESS : incomplete, firstFailure);
+  }
+
+  /** Ends an ask without a result, on any thread. */
+  void onAbort(Throwable error) {
+    end(AskOutcome.FAILURE, Throwables.message(error));
+  }
+
+  private void end(AskOutcome outcome, String failure) {
+    if (hasEnded.compareAndSet(false, true)) {
+      long nanos = System.nanoTime() - startedAt;
+      observers.forEach(observer -> observer.onAsk(outcome, nanos));
+      if (outcome != AskOutcome.SUCCESS) {
+        span.fail(failure);
+      }
+      span.end();
+    }
+  }
+
+  private abstract static class Observing<R, T> implements ReplySink<R, T> {
+    private final ReplySink<R, T> sink;
+
+    Observing(ReplySink<R, T> sink) {
+      this.sink = sink;
+    }
+
+    abstract void observe(int position, Reply<R> reply);
+
+    @Override
+    public void onReply(int position, Reply<R> reply) {
+      observe(position, reply);
+      sink.onReply(position, reply);
+    }
+
+    @Override
+    public boolean onlyCollects() {
+      return sink.onlyCollects();
+    }
+
+    @Override
+    public T result() {
+      return sink.result();
+    }
+  }
+}

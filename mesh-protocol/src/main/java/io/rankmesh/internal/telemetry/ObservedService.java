@@ -1,0 +1,26 @@
+package io.rankmesh.internal.telemetry;
+
+import io.rankmesh.topology.WorldId;
+
+/** A service as one node sees it now. Its methods are thread-safe, and send no message. */
+public interface ObservedService {
+  /** What the member on a rank does, according to the control plane's latest report. */
+  enum MemberState {
+    SERVING,
+    LOADING,
+    /** It can't start or stop. */
+    FAILING,
+    /** Its rank is not running, or its node is unreachable. */
+    MISSING
+  }
+
+  WorldId id();
+
+  /** Returns the number of ranks. */
+  int size();
+
+  MemberState state(int rank);
+
+  /** Returns how many messages of this node the member on a rank is not known to have begun. */
+  int waitingMessages(int rank);
+}
