@@ -129,6 +129,13 @@ public final class Mesh implements Extension, AutoCloseable {
     ProgramMesh.use(provider);
   }
 
+  /** Lets the test kit use a control plane of its own, through an internal client. */
+  @InternalApi
+  public static Mesh wrap(Object controlPlaneClient) {
+    ControlPlaneClient client = (ControlPlaneClient) controlPlaneClient;
+    return new Mesh(client, client.pending(), () -> {});
+  }
+
   /** Returns the same mesh, with an action to run when it is closed and its links are drained. */
   @InternalApi
   public Mesh onClose(Runnable action) {

@@ -1,6 +1,7 @@
 /**
- * Support for testing applications that use a mesh: a mesh in the test's JVM, a rank without a
- * mesh, and fixtures that run SystemActor and ProcAgent in Akka's {@code ActorTestKit}.
+ * Support for testing applications that use a mesh: a mesh in the test's JVM, an actor mesh without
+ * a cluster, a rank without a mesh, and fixtures that run SystemActor and ProcAgent in Akka's
+ * {@code ActorTestKit}.
  *
  * <p>A test in a class with {@link io.rankmesh.testkit.MeshTest} gets a mesh as a parameter:
  *

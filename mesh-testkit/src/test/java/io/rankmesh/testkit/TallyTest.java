@@ -63,6 +63,7 @@ class TallyTest {
         Path.of("src/test/java/io/rankmesh/testkit/Tally.java"),
         Path.of("src/test/java/io/rankmesh/testkit/TallyTest.java"),
         Path.of("src/test/java/io/rankmesh/testkit/DeploymentTest.java"),
+        Path.of("src/test/java/io/rankmesh/testkit/TestActorMeshTest.java"),
         Path.of("src/test/java/com/example/ProtocolsTest.java"));
   }
 }

@@ -1,0 +1,261 @@
+package io.rankmesh.testkit;
+
+import static java.util.Objects.requireNonNullElse;
+
+import akka.Done;
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.ActorMesh;
+import io.rankmesh.Mesh;
+import io.rankmesh.actor.ServiceSpec;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.agent.ProcAgent;
+import io.rankmesh.internal.client.ControlPlaneClient;
+import io.rankmesh.internal.client.ServiceClient;
+import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.proc.ActorTypes;
+import io.rankmesh.internal.proc.MemberSetup;
+import io.rankmesh.internal.proc.ProcMode;
+import io.rankmesh.internal.proc.ProcSettings;
+import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.settings.MeshProps;
+import io.rankmesh.internal.settings.UnsupportedSettings;
+import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.internal.time.WallClock;
+import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.ProtocolMessage.Ack;
+import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ServiceLayout;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.ProcId.ProcAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A service in one ActorSystem, without a cluster. Its procs and its client are real. In place of a
+ * host, a test starts and kills the procs, and in place of the control plane, one actor reports
+ * them to the client. Not thread-safe.
+ */
+final class LocalService<M> {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalService.class);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Epoch EPOCH = new Epoch(1);
+
+  /** Numbers are unique in the JVM, so that no handle reaches the members of a later test. */
+  private static final AtomicLong INCARNATIONS = new AtomicLong();
+
+  private final ActorSystem<?> system;
+  private final ServiceSpec<M> spec;
+  private final ActorRef<SystemMessage> controlPlane;
+  private final ServiceClient client;
+  private final ActorMesh<M> handle;
+  private final Map<Integer, Proc> running = new ConcurrentHashMap<>();
+
+  /** The newest incarnation of each rank that has run. */
+  private final Map<Integer, ProcInfo> reported = new ConcurrentHashMap<>();
+
+  private record Proc(
+      ActorRef<ProcMessage> agent, CompletableFuture<Done> terminated, Optional<?> prepared) {}
+
+  LocalService(ActorTestKit kit, ServiceSpec<M> spec) {
+    UnsupportedSettings.check(kit.system().settings().config());
+    this.system = kit.system();
+    this.spec = spec;
+    this.controlPlane =
+        kit.spawn(Behaviors.receiveMessage(new Reporter()::onMessage), MeshProps.DEFAULT);
+    ControlPlaneClient connection = new ControlPlaneClient(system, controlPlane);
+    this.client = connection.service(spec);
+    this.handle = Mesh.wrap(connection).service(spec);
+    Adapter.toClassic(system).registerOnTermination(this::releaseAll);
+  }
+
+  ActorMesh<M> handle() {
+    return handle;
+  }
+
+  void start(int rank) {
+    ProcId id = spec.id().proc(rank);
+    Optional<?> prepared = prepare(id);
+    ProcSetup setup = setup(id);
+    CompletableFuture<Done> serving = new CompletableFuture<>();
+    MemberSetup<M> member =
+        new MemberSetup<>(
+            spec,
+            CompletableFuture.completedFuture(prepared),
+            Optional::empty,
+            state -> {
+              if (state instanceof MemberSetup.State.Failing failing) {
+                serving.completeExceptionally(new IllegalStateException(failing.error()));
+              } else if (state instanceof MemberSetup.State.Serving) {
+                serving.complete(Done.getInstance());
+              }
+            });
+    String name = "mesh-test-proc-" + setup.incarnation().number();
+    ActorRef<ProcMessage> agent =
+        system.systemActorOf(
+            ProcAgent.create(setup, EPOCH, () -> true, Optional.of(member)), name, MeshProps.AGENT);
+    running.put(rank, new Proc(agent, whenTerminated(agent, name + "-watch"), prepared));
+    await(serving, id + ": its member has not started");
+    report(
+        new ProcInfo(
+            id,
+            setup.incarnation(),
+            setup.node(),
+            setup.pid(),
+            new ProcAddress(ActorRefResolver.get(system).toSerializationFormat(agent)),
+            Labels.none(),
+            new ProcHealth.Alive(),
+            Optional.empty(),
+            List.of()));
+  }
+
+  private Optional<?> prepare(ProcId id) {
+    try {
+      return spec.preparation().isEmpty()
+          ? Optional.empty()
+          : Optional.of(spec.preparation().get().load(spec.shape().point(id.rank().value())));
+    } catch (Exception e) {
+      throw new AssertionError(id + ": its preparation has failed: " + e, e);
+    }
+  }
+
+  private ProcSetup setup(ProcId id) {
+    Links links = Links.get(system);
+    return new ProcSetup(
+        id,
+        id.rank().value(),
+        ProcMode.JOINING,
+        new Incarnation(INCARNATIONS.incrementAndGet(), links.uid()),
+        links.self(),
+        new ClusterNode(links.self(), links.uid()),
+        ProcessHandle.current().pid(),
+        Labels.none(),
+        ActorTypes.load(system.dynamicAccess().classLoader()),
+        /* isPlannedRestart= */ false,
+        Optional.empty(),
+        controlPlane,
+        ProcSettings.from(system.settings().config()),
+        WallClock::now,
+        AwakeClock::instant,
+        exitCode -> {});
+  }
+
+  private CompletableFuture<Done> whenTerminated(ActorRef<?> agent, String name) {
+    CompletableFuture<Done> terminated = new CompletableFuture<>();
+    Behavior<Done> watcher =
+        Behaviors.setup(
+            context -> {
+              context.watchWith(agent, Done.getInstance());
+              return Behaviors.receiveMessage(
+                  done -> Behaviors.stopped(() -> terminated.complete(done)));
+            });
+    system.systemActorOf(watcher, name, MeshProps.DEFAULT);
+    return terminated;
+  }
+
+  void kill(int rank) {
+    Proc proc = system.whenTerminated().isCompleted() ? null : running.remove(rank);
+    if (proc != null) {
+      ProcAgent.kill(proc.agent());
+      await(proc.terminated(), spec.id().proc(rank) + ": its member has not stopped");
+      release(proc.prepared());
+      Optional.ofNullable(reported.get(rank))
+          .ifPresent(info -> report(info.with(new ProcHealth.Expired())));
+    }
+  }
+
+  void close() {
+    running.keySet().forEach(this::kill);
+  }
+
+  /** Forgets all procs, because they have stopped with the ActorSystem. */
+  private void releaseAll() {
+    for (int rank : List.copyOf(running.keySet())) {
+      Optional.ofNullable(running.remove(rank)).map(Proc::prepared).ifPresent(this::release);
+    }
+  }
+
+  private void release(Optional<?> prepared) {
+    try {
+      if (prepared.orElse(null) instanceof AutoCloseable value) {
+        value.close();
+      }
+    } catch (Exception e) {
+      LOG.error("service {}: a prepared value could not be closed", spec.id(), e);
+    }
+  }
+
+  /** Changes the state of a rank, and waits until the handle knows it. */
+  private void report(ProcInfo proc) {
+    reported.put(proc.proc().rank().value(), proc);
+    await(client.world().watch().sync(), proc.proc() + ": the handle has missed a change");
+  }
+
+  private static void await(CompletableFuture<?> event, String failure) {
+    try {
+      event.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      Throwable cause = requireNonNullElse(e.getCause(), e);
+      throw new AssertionError(failure + ": " + cause.getMessage(), cause);
+    } catch (TimeoutException e) {
+      throw new AssertionError(failure + " within " + TIMEOUT.toSeconds() + " s", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError(failure, e);
+    }
+  }
+
+  /** Accepts what the procs report, and answers each renewal of the client with the whole state. */
+  private final class Reporter {
+    private long revision;
+
+    Behavior<SystemMessage> onMessage(SystemMessage message) {
+      if (message instanceof SystemMessage.Subscribe subscribe) {
+        WorldUpdate.Version version = new WorldUpdate.Version(1, ++revision);
+        SystemSnapshot state = new SystemSnapshot(List.of(world()), List.of(), "test", 1);
+        subscribe.subscriber().tell(new WorldUpdate.State(version, state, false));
+        subscribe.subscriber().tell(new WorldUpdate.Bookmark(version, subscribe.request()));
+      } else if (message instanceof SystemMessage.Join join) {
+        join.replyTo().tell(new SystemMessage.JoinReply.Joined(join.proc(), EPOCH));
+      } else if (message instanceof SystemMessage.ReportSupervision report) {
+        report.replyTo().tell(new Ack());
+      }
+      return Behaviors.same();
+    }
+
+    private WorldSnapshot world() {
+      return new WorldSnapshot(
+          spec.id(),
+          spec.shape(),
+          new WorldStatus.Live(),
+          new ServiceLayout(spec.shape(), spec.replicas()).labels(),
+          List.of(),
+          List.copyOf(reported.values()),
+          List.of());
+    }
+  }
+}
