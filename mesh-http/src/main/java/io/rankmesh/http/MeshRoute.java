@@ -33,6 +33,7 @@ import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.feed.ReplyCache;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.metrics.MeshMetrics;
+import io.rankmesh.metrics.ServiceMetrics;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
@@ -64,6 +65,7 @@ public final class MeshRoute implements AutoCloseable {
   private final RequestGuard guard;
   private final ReplyCache<Boolean> ready;
   private final MeshMetrics metrics;
+  private final ServiceMetrics serviceMetrics;
   private final EventStreams events;
   private final Route api;
   private final Cancellable tokenCheck;
@@ -78,9 +80,11 @@ public final class MeshRoute implements AutoCloseable {
     this.guard = new RequestGuard(tokenFile.token(), settings.hosts());
     this.ready = new ReplyCache<>(mesh.admin()::isReady, System::nanoTime);
     this.metrics = MeshMetrics.onDemand(mesh);
+    this.serviceMetrics = ServiceMetrics.of(system);
     this.events = new EventStreams(mesh, settings);
     this.api = new ApiRoutes(new ApiHandlers(mesh), events).route();
     metrics.bindTo(registry);
+    serviceMetrics.bindTo(registry);
     this.tokenCheck =
         system
             .scheduler()
@@ -189,6 +193,7 @@ public final class MeshRoute implements AutoCloseable {
   private CompletableFuture<Done> release() {
     events.close();
     metrics.close();
+    serviceMetrics.close();
     tokenCheck.cancel();
     tokenFile.close();
     return CompletableFuture.completedFuture(Done.getInstance());

@@ -1,6 +1,7 @@
 /**
- * The metrics of a mesh as a Micrometer binder, {@link io.rankmesh.metrics.MeshMetrics}. This
- * package knows nothing of HTTP or of a particular monitoring system.
+ * Micrometer binders for the whole mesh, {@link io.rankmesh.metrics.MeshMetrics}, and for the
+ * services of one node, {@link io.rankmesh.metrics.ServiceMetrics}. This package knows nothing of
+ * HTTP or of a particular monitoring system.
  *
  * <pre>{@code
  * MeshMetrics metrics = MeshMetrics.polling(Mesh.get(system), Duration.ofSeconds(15));

@@ -2,7 +2,9 @@ package io.rankmesh.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.World;
@@ -12,6 +14,9 @@ import io.rankmesh.testing.Prerequisites;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.TestMesh;
 import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Metrics and health checks of a real mesh. */
 class MetricsTest extends HttpTest {
@@ -73,6 +79,7 @@ class MetricsTest extends HttpTest {
     Waiting.until("usage", () -> get("/metrics").body().contains("mesh_world_traffic"));
 
     promtool(get("/metrics").body(), "check", "metrics");
+    promtool(metricsOfAService(), "check", "metrics");
   }
 
   @Test
@@ -80,13 +87,57 @@ class MetricsTest extends HttpTest {
   @EnabledOnOs(OS.LINUX)
   void monitorsMetricsThatExist() throws IOException {
     mesh.world("slot=2");
+    String ofServices = metricsOfAService();
 
-    for (String file : List.of("alerts.yml", "dashboard.json")) {
+    for (String file : List.of("alerts.yml", "service-alerts.yml", "dashboard.json")) {
       Set<String> used = names("\\b(mesh_\\w+)", Files.readString(MONITORING.resolve(file)));
       assertThat(used).as(file).hasSizeGreaterThan(4);
       Waiting.untilAsserted(
-          () -> assertThat(names("# TYPE (mesh_\\w+)", get("/metrics").body())).containsAll(used));
+          () -> assertThat(series(get("/metrics").body() + ofServices)).containsAll(used));
     }
+  }
+
+  /** Uses a node of its own, because no test can remove a service from the shared mesh. */
+  private static String metricsOfAService() {
+    try (IsolatedNode node =
+            new IsolatedNode("mesh.http.address = 0, mesh.metrics.timeout = 50ms");
+        MeshHttp server = MeshHttp.start(Mesh.get(node.system()))) {
+      Mesh.get(node.system()).service("index", "part=2", String.class, spawn -> Behaviors.ignore());
+      HttpRequest request =
+          HttpRequest.newBuilder(server.address().resolve("/metrics"))
+              .header("Authorization", "Bearer " + server.token())
+              .build();
+      return Waiting.get(HttpClient.newHttpClient().sendAsync(request, BodyHandlers.ofString()))
+          .body();
+    }
+  }
+
+  private static Set<String> series(String metrics) {
+    return names("(?m)^(mesh_\\w+)", metrics);
+  }
+
+  @Test
+  void documentsEveryMetricOfAService() throws IOException {
+    String guide = Files.readString(Path.of("../docs/how-to/monitor-a-service.md"));
+
+    assertThat(names("# TYPE (mesh_service_\\w+)(?<!_max) ", metricsOfAService()))
+        .isEqualTo(names("(?m)^\\| `(mesh_service_\\w+)", guide));
+  }
+
+  @Test
+  @Tag("ecosystem")
+  void theQueriesOfTheDashboardAreValid(@TempDir Path directory) throws IOException {
+    List<JsonNode> queries =
+        json(Files.readString(MONITORING.resolve("dashboard.json"))).findValues("expr");
+    String rules =
+        queries.stream()
+            .map(query -> query.toString().replace("$__rate_interval", "1m"))
+            .map("{alert: Panel, expr: %s}"::formatted)
+            .collect(Collectors.joining(", ", "groups: [{name: dashboard, rules: [", "]}]"));
+    Path file = Files.writeString(directory.resolve("rules.yml"), rules);
+
+    assertThat(queries).isNotEmpty();
+    promtool("", "check", "rules", "--lint=none", file.toString());
   }
 
   @Test
@@ -113,8 +164,10 @@ class MetricsTest extends HttpTest {
   @Tag("ecosystem")
   @DisplayName("each alert fires for its problem, once for all nodes")
   void alertsFire() throws IOException {
-    promtool("", "check", "rules", MONITORING.resolve("alerts.yml").toString());
-    promtool("", "test", "rules", "src/test/resources/alerts-test.yml");
+    for (String rules : List.of("alerts", "service-alerts")) {
+      promtool("", "check", "rules", MONITORING.resolve(rules + ".yml").toString());
+      promtool("", "test", "rules", "src/test/resources/" + rules + "-test.yml");
+    }
   }
 
   /** Runs a command of Prometheus, which must not fail. */

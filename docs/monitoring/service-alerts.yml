@@ -1,0 +1,73 @@
+# Alerts for Prometheus on the metrics of services. Every node reports its own requests, so the rules add up the nodes.
+groups:
+  - name: rankmesh-services
+    rules:
+      - alert: MeshServiceAsksFail
+        expr: >-
+          sum by (world) (rate(mesh_service_asks_seconds_count{outcome!="SUCCESS"}[5m]))
+          / sum by (world) (rate(mesh_service_asks_seconds_count[5m])) > 0.01
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the asks to service {{ $labels.world }} fail or are partial."
+          description: >-
+            mesh_service_failures_total shows the ranks and the causes. The span of a failed ask has the text of its error.
+
+      - alert: MeshServiceRankFails
+        expr: >-
+          sum by (world, rank) (rate(mesh_service_failures_total[5m]))
+          / (sum by (world, rank) (rate(mesh_service_failures_total[5m])) + sum by (world, rank) (rate(mesh_service_replies_seconds_count[5m])))
+          > 0.1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Rank {{ $labels.rank }} of service {{ $labels.world }} fails {{ $value | humanizePercentage }} of its requests.
+          description: >-
+            Other replicas may hide that from callers. If they fail too, the cause is in the data of the shard, or in its requests.
+            Otherwise read the log of the rank's node.
+
+      - alert: MeshServiceRankSlow
+        expr: >-
+          sum by (world, rank) (rate(mesh_service_replies_seconds_sum[5m])) / sum by (world, rank) (rate(mesh_service_replies_seconds_count[5m]))
+          > 0.05 > on (world) group_left 5 * min by (world) (
+          sum by (world, rank) (rate(mesh_service_replies_seconds_sum[5m])) / (sum by (world, rank) (rate(mesh_service_replies_seconds_count[5m])) > 0))
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Rank {{ $labels.rank }} of service {{ $labels.world }} takes {{ $value | humanizeDuration }} to reply, five times as long as the quickest.
+          description: >-
+            Its spans show whether requests wait in its mailbox, or take long to handle. If all ranks of one node are slow, check that node.
+
+      - alert: MeshServiceMemberDown
+        # A node that has not joined yet misses all members, so all nodes must agree.
+        expr: min by (world, rank) (sum without (state) (mesh_service_members{state=~"FAILING|MISSING"})) > 0
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: Rank {{ $labels.rank }} of service {{ $labels.world }} has had no working member for 3 minutes.
+          description: >-
+            The logs of the nodes say why it can't start, or which lost node it waits for.
+
+      - alert: MeshServiceMemberRestartsOften
+        expr: sum by (world, rank) (increase(mesh_service_restarts_total[15m])) > 5
+        labels:
+          severity: warning
+        annotations:
+          summary: Rank {{ $labels.rank }} of service {{ $labels.world }} was restarted {{ $value | humanize }} times within 15 minutes.
+          description: >-
+            Its member throws or stops, and loses its stash each time. The instance whose mesh_service_restarts_total
+            grows has the exceptions in its log.
+
+      - alert: MeshServiceMessagesExpire
+        expr: sum by (world, rank) (rate(mesh_service_messages_expired_total[2m])) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Messages to rank {{ $labels.rank }} of service {{ $labels.world }} time out before its member handles them.
+          description: >-
+            The member is overloaded, blocked or missing. mesh_service_messages_waiting shows its backlog, and which nodes send it.
