@@ -37,7 +37,10 @@ public final class ConsumerProject {
           "mesh-agent",
           "mesh-system",
           "mesh-cluster",
-          "mesh-compute");
+          "mesh-testkit",
+          "mesh-compute",
+          "mesh-http",
+          "mesh-bootstrap");
   private static final Pattern MODULE = Pattern.compile("<module>(.*)</module>");
   private static final Pattern OWN_ARTIFACT =
       Pattern.compile("^  <artifactId>(.*)</artifactId>", Pattern.MULTILINE);
@@ -223,6 +226,15 @@ public final class ConsumerProject {
     return start(
         Stream.concat(Stream.of(options), Stream.of("-cp", classPath, mainClass))
             .toArray(String[]::new));
+  }
+
+  /**
+   * Runs a main class with arguments, on the libraries that the project has put into a directory.
+   */
+  Program run(String libraries, List<String> command) {
+    String classPath = "target/classes" + File.pathSeparator + libraries + "/*";
+    return start(
+        Stream.concat(Stream.of("-cp", classPath), command.stream()).toArray(String[]::new));
   }
 
   Program runJar() {

@@ -1,0 +1,102 @@
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: search
+spec:
+  replicas: 3
+  # An old pod stops only when a new one is ready. A release whose replicas can't load never is.
+  strategy:
+    rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
+  selector:
+    matchLabels: {app: search}
+  template:
+    metadata:
+      labels: {app: search}
+    spec:
+      # 5 s for preStop, 60 s for the leave timeout in Replica.service, and 45 s for Akka's shutdown.
+      terminationGracePeriodSeconds: 110
+      # The mesh keeps the replicas of a shard in different pods. This keeps the pods on different machines.
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: search}
+      containers:
+        - name: search
+          image: registry.example.com/search:1.0.0
+          env:
+            - name: POD_IP
+              valueFrom: {fieldRef: {fieldPath: status.podIP}}
+            - name: POD_NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            - name: DATABASE_URL
+              value: jdbc:h2:tcp://search-database:9092/search;NETWORK_TIMEOUT=30000
+            - name: DATABASE_PASSWORD
+              valueFrom: {secretKeyRef: {name: search-database, key: password}}
+          ports:
+            - {name: http, containerPort: 8080}
+            - {name: management, containerPort: 8558}
+            - {name: artery, containerPort: 25520}
+          startupProbe:
+            httpGet: {path: /alive, port: management}
+            periodSeconds: 2
+            failureThreshold: 90
+          livenessProbe:
+            httpGet: {path: /alive, port: management}
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /ready, port: management}
+            periodSeconds: 2
+            timeoutSeconds: 5
+          # The Service sends requests for a moment after a pod begins to terminate.
+          lifecycle:
+            preStop: {sleep: {seconds: 5}}
+          # A single pod must have room for all six replicas.
+          resources:
+            requests: {cpu: 250m, memory: 1Gi}
+            limits: {memory: 1Gi}
+          securityContext:
+            runAsNonRoot: true
+            allowPrivilegeEscalation: false
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: search
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: search}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: search
+spec:
+  selector: {app: search}
+  ports:
+    - {name: http, port: 80, targetPort: http}
+---
+# For Cluster Bootstrap. A pod becomes ready only in a cluster, so the pods must find each other before that.
+apiVersion: v1
+kind: Service
+metadata:
+  name: search-nodes
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {app: search}
+---
+# Artery and Akka Management have no authentication here, so only the other nodes may reach them.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: search
+spec:
+  podSelector:
+    matchLabels: {app: search}
+  ingress:
+    - ports: [{port: http}]
+    - from: [{podSelector: {matchLabels: {app: search}}}]

@@ -1,0 +1,75 @@
+package com.example.search;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import javax.sql.DataSource;
+
+/**
+ * The documents in the database, which is the only durable state. Thread-safe; methods block.
+ *
+ * <p>Each shard numbers its changes, so that a replica can ask for those that it lacks. The counter
+ * is a row, whose lock makes the changes commit in the order of their numbers. With a sequence, a
+ * replica could pass a number whose transaction is still open, and miss that change for good.
+ */
+final class Documents {
+  private static final String NEXT_VERSION =
+      "UPDATE shards SET version = version + 1 WHERE shard = ?";
+  private static final String DELETE = "DELETE FROM documents WHERE id = ?";
+  private static final String INSERT =
+      "INSERT INTO documents SELECT ?, ?, shard, version FROM shards WHERE shard = ?";
+  private static final String CHANGES =
+      """
+      SELECT id, body, version FROM documents WHERE shard = ? AND version > ?
+      ORDER BY shard, version FETCH FIRST 20 ROWS ONLY
+      """;
+
+  record Change(String id, String text, long version) {}
+
+  private final DataSource database;
+
+  Documents(DataSource database) {
+    this.database = database;
+  }
+
+  /** Adds or replaces a document, in the shard that {@code forKey(id)} selects. */
+  void put(String id, String text) throws SQLException {
+    int shard = Replica.SHARDS.rankOfKey(id);
+    try (Connection connection = database.getConnection()) {
+      connection.setAutoCommit(false); // the pool rolls back what is not committed
+      update(connection, NEXT_VERSION, shard);
+      update(connection, DELETE, id);
+      if (update(connection, INSERT, id, text, shard) != 1) {
+        throw new SQLException("the table shards has no row for shard " + shard);
+      }
+      connection.commit();
+    }
+  }
+
+  /** Returns the next changes to a shard after a version, oldest first; none if that is current. */
+  List<Change> changes(int shard, long after) throws SQLException {
+    try (Connection connection = database.getConnection();
+        PreparedStatement select = connection.prepareStatement(CHANGES)) {
+      select.setInt(1, shard);
+      select.setLong(2, after);
+      List<Change> changes = new ArrayList<>();
+      for (ResultSet rows = select.executeQuery(); rows.next(); ) {
+        changes.add(new Change(rows.getString(1), rows.getString(2), rows.getLong(3)));
+      }
+      return changes;
+    }
+  }
+
+  private static int update(Connection connection, String sql, Object... values)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      for (int i = 0; i < values.length; i++) {
+        statement.setObject(i + 1, values[i]);
+      }
+      return statement.executeUpdate();
+    }
+  }
+}

@@ -1,0 +1,118 @@
+package com.example.search;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.pattern.StatusReply;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.Preparation;
+import io.rankmesh.actor.ServiceSpec;
+import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.topology.Shape;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * The actor on each rank. It searches one shard, and follows the changes to that shard in the
+ * database. It never waits for the database, so searches go on while that is down.
+ */
+final class Replica {
+  /** The shards. A new number of them needs a new name for the service, and a new database. */
+  static final Shape SHARDS = Shape.parse("shard=3");
+
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  sealed interface Command extends MeshSerializable {}
+
+  /** Finds the best documents that contain all the words. */
+  record Query(String words, int limit, ActorRef<Hits> replyTo) implements Command {}
+
+  /** Is answered when the replica has indexed all that was stored before this message. */
+  record Refresh(ActorRef<StatusReply<Done>> replyTo) implements Command {}
+
+  private record Poll() implements Command {}
+
+  private record Polled(Throwable failure) implements Command {}
+
+  /** The best hits of a shard, and the number of all its hits. */
+  record Hits(int total, List<Hit> best) implements MeshSerializable {}
+
+  record Hit(String id, float score) {}
+
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
+  private final ShardIndex index;
+  private final Executor blocking;
+
+  private Replica(ActorContext<Command> context, TimerScheduler<Command> timers, ShardIndex index) {
+    this.context = context;
+    this.timers = timers;
+    this.index = index;
+    this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+  }
+
+  /** Declares two replicas of each shard. A new one builds its index while the old one serves. */
+  static ServiceSpec<Command> service(Documents documents) {
+    Preparation<ShardIndex> load =
+        Preparation.of(
+            at -> ShardIndex.load(documents, at.without("replica").rank()), Duration.ofMinutes(1));
+    return ServiceSpec.of("index", SHARDS + ",replica=2", Command.class, load, Replica::create)
+        .withReplicas("replica");
+  }
+
+  private static Behavior<Command> create(SpawnContext spawn, ShardIndex index) {
+    index.catchUp(); // with what was stored since the preparation
+    return Behaviors.setup(
+        context -> Behaviors.withTimers(timers -> new Replica(context, timers, index).start()));
+  }
+
+  private Behavior<Command> start() {
+    timers.startSingleTimer(new Poll(), POLL_INTERVAL);
+    return Behaviors.receive(Command.class)
+        .onMessage(Query.class, this::onQuery)
+        .onMessage(Refresh.class, this::onRefresh)
+        .onMessage(Poll.class, poll -> onPoll())
+        .onMessage(Polled.class, this::onPolled)
+        .build();
+  }
+
+  private Behavior<Command> onQuery(Query query) throws IOException {
+    query.replyTo().tell(index.search(query.words(), query.limit()));
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onRefresh(Refresh refresh) {
+    catchUp()
+        .handle((done, failure) -> failure == null ? StatusReply.ack() : error(failure))
+        .thenAccept(refresh.replyTo()::tell);
+    return Behaviors.same();
+  }
+
+  private static StatusReply<Done> error(Throwable failure) {
+    return StatusReply.error(failure.getMessage());
+  }
+
+  private Behavior<Command> onPoll() {
+    context.pipeToSelf(catchUp(), (done, failure) -> new Polled(failure));
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onPolled(Polled polled) {
+    if (polled.failure() != null) {
+      context.getLog().warn("Results may be out of date: {}", polled.failure().getMessage());
+    }
+    timers.startSingleTimer(new Poll(), POLL_INTERVAL);
+    return Behaviors.same();
+  }
+
+  private CompletableFuture<Void> catchUp() {
+    return CompletableFuture.runAsync(index::catchUp, blocking);
+  }
+}

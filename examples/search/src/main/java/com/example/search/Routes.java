@@ -1,0 +1,146 @@
+package com.example.search;
+
+import akka.Done;
+import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.StatusCode;
+import akka.http.javadsl.model.StatusCodes;
+import akka.http.javadsl.server.AllDirectives;
+import akka.http.javadsl.server.PathMatchers;
+import akka.http.javadsl.server.Route;
+import akka.http.javadsl.unmarshalling.StringUnmarshallers;
+import akka.http.javadsl.unmarshalling.Unmarshaller;
+import com.example.search.Replica.Hit;
+import com.example.search.Replica.Hits;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rankmesh.ActorMesh;
+import io.rankmesh.Gathered;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+
+/** The HTTP API: {@code GET /search?q=WORDS} and {@code PUT /documents/ID}. */
+final class Routes extends AllDirectives {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final int MAX_HITS = 10;
+  private static final int MAX_CHARACTERS = 500;
+
+  /** The result of a search. It is partial unless {@code failures} is empty. */
+  record Found(int total, List<Hit> hits, List<String> failures) {}
+
+  /** A stored document, with the reasons why replicas may not find it yet. */
+  record Stored(String id, List<String> lagging) {}
+
+  private final ActorMesh<Replica.Command> index;
+  private final Documents documents;
+  private final Executor blocking;
+  private final Duration timeout;
+
+  Routes(
+      ActorMesh<Replica.Command> index, Documents documents, Executor blocking, Duration timeout) {
+    this.index = index;
+    this.documents = documents;
+    this.blocking = blocking;
+    this.timeout = timeout;
+  }
+
+  Route all() {
+    return concat(
+        path("search", () -> get(() -> parameter("q", this::onSearch))),
+        path(
+            PathMatchers.segment("documents").slash(PathMatchers.segments(1, 100)),
+            id -> put(() -> onPut(String.join("/", id)))));
+  }
+
+  private Route onSearch(String words) {
+    return validate(
+        () -> words.length() <= MAX_CHARACTERS,
+        "the query has more than " + MAX_CHARACTERS + " characters",
+        () -> onSuccess(search(words), found -> json(statusOf(found), found)));
+  }
+
+  private static StatusCode statusOf(Found found) {
+    return found.failures().size() < Replica.SHARDS.size()
+        ? StatusCodes.OK
+        : StatusCodes.SERVICE_UNAVAILABLE;
+  }
+
+  /** Asks one replica of each shard, and merges the hits of those that answer in time. */
+  CompletableFuture<Found> search(String words) {
+    return index
+        .ask(Hits.class, replyTo -> new Replica.Query(words, MAX_HITS, replyTo))
+        .withTimeout(timeout)
+        .asReplicaRead()
+        .gather()
+        .thenApply(Routes::merge);
+  }
+
+  private static Found merge(Gathered<Hits> shards) {
+    List<Hit> best =
+        shards.successes().stream()
+            .flatMap(hits -> hits.best().stream())
+            .sorted(Comparator.comparing(Hit::score).reversed())
+            .limit(MAX_HITS)
+            .toList();
+    int total = shards.successes().stream().mapToInt(Hits::total).sum();
+    return new Found(total, best, shards.failures());
+  }
+
+  private Route onPut(String id) {
+    return validate(
+        () -> id.length() <= MAX_CHARACTERS,
+        "the id has more than " + MAX_CHARACTERS + " characters",
+        () ->
+            parameterOrDefault(
+                StringUnmarshallers.BOOLEAN,
+                true,
+                "refresh",
+                refresh ->
+                    entity(Unmarshaller.entityToString(), text -> onText(id, text, refresh))));
+  }
+
+  private Route onText(String id, String text, boolean refresh) {
+    return refresh
+        ? onSuccess(store(id, text), stored -> json(StatusCodes.OK, stored))
+        : onSuccess(write(id, text), committed -> complete(StatusCodes.ACCEPTED));
+  }
+
+  /**
+   * Stores a document, and then lets the replicas of its shard index it, so that the caller's next
+   * search finds it. The write succeeds even if a replica is down, which reads it when it returns.
+   */
+  CompletableFuture<Stored> store(String id, String text) {
+    return write(id, text)
+        .thenCompose(
+            committed ->
+                index
+                    .forKey(id)
+                    .askWithStatus(Done.class, Replica.Refresh::new)
+                    .withTimeout(timeout)
+                    .gather())
+        .thenApply(replicas -> new Stored(id, replicas.failures()));
+  }
+
+  private CompletableFuture<Done> write(String id, String text) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            documents.put(id, text);
+            return Done.getInstance();
+          } catch (SQLException e) {
+            throw new CompletionException(e);
+          }
+        },
+        blocking);
+  }
+
+  private Route json(StatusCode status, Object body) {
+    String text = JSON.valueToTree(body).toPrettyString() + "\n";
+    return complete(
+        HttpResponse.create().withStatus(status).withEntity(ContentTypes.APPLICATION_JSON, text));
+  }
+}
