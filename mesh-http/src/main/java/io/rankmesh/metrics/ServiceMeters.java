@@ -69,7 +69,7 @@ final class ServiceMeters implements ServiceObserver {
   ServiceMeters(ObservedService service, MeterRegistry registry) {
     this.service = service;
     this.registry = registry;
-    // Not "service", which Prometheus on Kubernetes adds to each series.
+    // A tag named "service" would clash with the label that the Prometheus Operator adds.
     Tags tags = Tags.of("world", service.id().name());
     for (AskOutcome outcome : AskOutcome.values()) {
       Timer.Builder timer =

@@ -140,7 +140,7 @@ public final class Outbox {
         : location;
   }
 
-  /** Counts the messages that a member which may come back is not known to have begun. */
+  /** Counts the messages to a restartable member that are waiting or in flight. */
   public int unsettled(Directory directory, ActorId id) {
     Member member = members.get(new Key(directory, id));
     if (member == null) {

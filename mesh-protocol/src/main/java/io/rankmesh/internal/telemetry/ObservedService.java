@@ -8,7 +8,7 @@ public interface ObservedService {
   enum MemberState {
     SERVING,
     LOADING,
-    /** It can't start or stop. */
+    /** The member keeps failing to start, or is stuck while it should stop. */
     FAILING,
     /** Its rank is not running, or its node is unreachable. */
     MISSING

@@ -31,7 +31,7 @@ public final class ServiceTelemetry implements Extension {
   private static final class Subscription {
     private final Function<ObservedService, ServiceObserver> subscriber;
 
-    /** Empty for a service at which the subscriber has failed. */
+    /** The observer of each service; empty if its creation has thrown an exception. */
     private final Map<WorldId, Optional<ServiceObserver>> observers = new HashMap<>();
 
     Subscription(Function<ObservedService, ServiceObserver> subscriber) {

@@ -125,7 +125,7 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   @Override
   public Behavior<M> aroundStart(TypedActorContext<Object> context, PreStartTarget<M> target) {
     started = Optional.of(Adapter.toClassic(context.asJava()));
-    // A Java agent would keep a successor and its timers in the trace of the request that failed.
+    // Under OpenTelemetry's agent, a restarted actor would inherit the failed request's trace.
     Trace.Scope trace = Trace.empty().enter();
     try (trace) {
       return mayRun.getAsBoolean() ? run(null, () -> target.start(context)) : Behaviors.empty();
