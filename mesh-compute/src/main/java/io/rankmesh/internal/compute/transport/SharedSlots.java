@@ -24,6 +24,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +35,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The writer deletes the file as it creates it, so nothing remains after a crash. The reader
  * opens it through the writer's descriptor in {@code /proc}, as UCX does. Each side is used and
- * closed by one thread, because an access after {@link #close} would crash the JVM.
+ * closed only by the thread that has opened it, because an access during or after {@link #close}
+ * would crash the JVM. Any other call throws IllegalStateException.
  */
 final class SharedSlots implements AutoCloseable {
   static final int SLOT_BYTES = 512 << 10;
@@ -69,6 +71,7 @@ final class SharedSlots implements AutoCloseable {
   private final UUID id;
   private final FileChannel file;
   private final ByteBuffer memory;
+  private @Nullable Thread owner = Thread.currentThread(); // null once closed
   private long position; // the number of slots that this side has filled or emptied
 
   private SharedSlots(Semaphore limit, UUID id, FileChannel file) throws IOException {
@@ -200,18 +203,25 @@ final class SharedSlots implements AutoCloseable {
     return Optional.of(next());
   }
 
+  private ByteBuffer memory() {
+    if (!Thread.currentThread().equals(owner)) {
+      throw new IllegalStateException("this shared memory is closed, or belongs to " + owner);
+    }
+    return memory;
+  }
+
   private long emptied() {
-    return (long) LONGS.getAcquire(memory, EMPTIED);
+    return (long) LONGS.getAcquire(memory(), EMPTIED);
   }
 
   /** Returns the next slot. The reader calls this when the writer has announced one. */
   ByteBuffer next() {
-    return memory.slice(HEADER_BYTES + (int) (position++ % SLOTS) * SLOT_BYTES, SLOT_BYTES);
+    return memory().slice(HEADER_BYTES + (int) (position++ % SLOTS) * SLOT_BYTES, SLOT_BYTES);
   }
 
   /** Gives the slot that the reader has just emptied back to the writer. */
   void onEmptied() {
-    LONGS.setRelease(memory, EMPTIED, position);
+    LONGS.setRelease(memory(), EMPTIED, position);
   }
 
   /**
@@ -220,12 +230,14 @@ final class SharedSlots implements AutoCloseable {
    */
   @Override
   public void close() {
+    ByteBuffer mapped = memory();
+    owner = null;
     Wire.close(file);
     try {
       Class<?> unsafe = Class.forName("sun.misc.Unsafe");
       Field instance = unsafe.getDeclaredField("theUnsafe");
       instance.setAccessible(true);
-      unsafe.getMethod("invokeCleaner", ByteBuffer.class).invoke(instance.get(null), memory);
+      unsafe.getMethod("invokeCleaner", ByteBuffer.class).invoke(instance.get(null), mapped);
     } catch (ReflectiveOperationException | RuntimeException e) {
       LOG.debug("cannot unmap shared memory", e);
     }

@@ -4,7 +4,10 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -12,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.DisplayName;
@@ -69,6 +73,19 @@ class SharedSlotsTest {
         assertThat(reader.next().getInt()).isEqualTo(next);
       }
     }
+  }
+
+  @Test
+  void isUsedAndUnmappedOnlyByItsOwnThread() {
+    SharedSlots ring = SharedSlots.create(directory).orElseThrow();
+    try (ring) {
+      for (Runnable call : List.<Runnable>of(ring::next, ring::onEmptied, ring::close)) {
+        var ofOther = CompletableFuture.runAsync(call, task -> new Thread(task).start());
+        assertThatThrownBy(() -> Waiting.get(ofOther)).hasMessageContaining("belongs to");
+      }
+      assertThat(mappings(directory)).isOne();
+    }
+    assertThatIllegalStateException().isThrownBy(ring::nextToFill);
   }
 
   @Test
