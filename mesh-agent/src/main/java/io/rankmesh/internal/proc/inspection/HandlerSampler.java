@@ -2,7 +2,7 @@ package io.rankmesh.internal.proc.inspection;
 
 import io.rankmesh.internal.proc.lifecycle.ActorThread;
 import io.rankmesh.internal.proc.lifecycle.ActorThread.Observation;
-import io.rankmesh.internal.proc.lifecycle.UserCode;
+import io.rankmesh.internal.stacks.ThreadStacks;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.util.HashMap;
@@ -46,7 +46,7 @@ final class HandlerSampler {
                 ? before.isCurrent()
                 : before.source().observe().threadId() == ids[i];
         if (threads[i] != null && isSameActor) {
-          List<String> list = UserCode.frames(threads[i].getStackTrace());
+          List<String> list = ThreadStacks.frames(threads[i].getStackTrace());
           if (!list.isEmpty()) {
             frames.put(before.source(), list);
           }

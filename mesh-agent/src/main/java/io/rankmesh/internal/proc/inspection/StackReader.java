@@ -19,8 +19,8 @@ import io.rankmesh.internal.proc.lifecycle.ActorThread.Observation;
 import io.rankmesh.internal.proc.lifecycle.BlockingTasks;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
-import io.rankmesh.internal.proc.lifecycle.UserCode;
 import io.rankmesh.internal.stacks.StackAnalysis;
+import io.rankmesh.internal.stacks.ThreadStacks;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -303,7 +303,7 @@ public final class StackReader {
     Map<String, RankSet> children = busyChildren(actors);
     List<RankActivity> all = new ArrayList<>();
     for (ThreadInfo thread : dump.threads()) {
-      List<String> frames = UserCode.frames(thread.getStackTrace());
+      List<String> frames = ThreadStacks.frames(thread.getStackTrace());
       boolean isHolder = dump.isHolder(thread);
       boolean isActor = ThreadDump.hasFrame(thread, "akka.dispatch.Mailbox");
       boolean isOthers =

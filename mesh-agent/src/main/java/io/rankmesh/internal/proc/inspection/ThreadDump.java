@@ -3,7 +3,7 @@ package io.rankmesh.internal.proc.inspection;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldStacks.Activity.State;
 import io.rankmesh.internal.proc.lifecycle.ActorThread.Observation;
-import io.rankmesh.internal.proc.lifecycle.UserCode;
+import io.rankmesh.internal.stacks.ThreadStacks;
 import io.rankmesh.topology.ActorId;
 import java.lang.management.LockInfo;
 import java.lang.management.ManagementFactory;
@@ -57,7 +57,7 @@ final class ThreadDump {
   /** Returns the stack of an actor; empty if it is idle or has moved on. */
   List<String> frames(Observation observed) {
     return thread(observed)
-        .map(thread -> UserCode.frames(thread.getStackTrace()))
+        .map(thread -> ThreadStacks.frames(thread.getStackTrace()))
         .orElse(List.of());
   }
 

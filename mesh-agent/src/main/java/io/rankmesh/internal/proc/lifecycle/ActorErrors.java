@@ -27,7 +27,7 @@ final class ActorErrors {
    * garbage-collected only after its failure has been handled, and handling the failure needs
    * memory, too.
    */
-  private static byte @Nullable [] reserve = new byte[RESERVE_BYTES];
+  private static byte @Nullable [] reserve;
 
   private ActorErrors() {}
 
@@ -63,7 +63,7 @@ final class ActorErrors {
     reserve = null;
   }
 
-  /** Allocates the reserve again. If memory is still short, the next call retries. */
+  /** Allocates the reserve, unless it exists. If memory is short, the next call retries. */
   static synchronized void refillReserve() {
     if (reserve == null) {
       try {
@@ -79,6 +79,9 @@ final class ActorErrors {
    * The error is then handled as usual.
    */
   static boolean terminated(Runnable task, Error error) {
+    if (error instanceof OutOfMemoryError) {
+      releaseReserve();
+    }
     Optional<ActorRef> actor =
         ActorCells.runBy(task).filter(ref -> USERS.matcher(path(ref)).matches());
     actor.ifPresent(

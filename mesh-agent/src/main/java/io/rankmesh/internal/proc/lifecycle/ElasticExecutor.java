@@ -41,6 +41,7 @@ public final class ElasticExecutor extends ExecutorServiceConfigurator {
 
   @Override
   public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory factory) {
+    ActorErrors.refillReserve(); // now, because the first error may be a full heap
     return () -> ElasticPool.start(size, named(threads, id), ActorErrors::terminated);
   }
 
