@@ -9,6 +9,7 @@ import io.rankmesh.WorldSlice;
 import io.rankmesh.internal.client.UnfinishedWork;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.compute.checkpoint.CheckpointLocation;
+import io.rankmesh.internal.compute.checkpoint.Claim;
 import io.rankmesh.internal.compute.closure.Closure;
 import io.rankmesh.internal.compute.closure.CodeServer;
 import io.rankmesh.internal.compute.closure.CodeServer.Prepared;
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiFunction;
@@ -74,12 +74,14 @@ public final class Compute {
    * Returns a {@code Compute} that saves its work in a directory, and can resume from it. The
    * directory is created if necessary, and refused if other users can write to it.
    *
-   * <p>A job keeps its last two {@linkplain RankContext#checkpoint checkpoints} there, and takes
-   * the directory over from an earlier run. It fails if the last checkpoint has another shape, or
-   * if a job of another program is running there. All ranks must see the directory under the same
-   * absolute path. If the job loses a rank and the world {@linkplain
-   * io.rankmesh.WorldSpec#withRespawn() restarts it}, or a rank is restarted or moved on request,
-   * the function is called again on all ranks.
+   * <p>A job or map takes the directory over when it starts. An earlier one that is still running
+   * fails when it next stores work or resumes, and its error names the successor.
+   *
+   * <p>A job keeps its last two {@linkplain RankContext#checkpoint checkpoints} there. It fails if
+   * the last checkpoint has another shape. All ranks must see the directory under the same absolute
+   * path. If the job loses a rank and the world {@linkplain io.rankmesh.WorldSpec#withRespawn()
+   * restarts it}, or a rank is restarted or moved on request, the function is called again on all
+   * ranks.
    *
    * <p>A call of {@link #map} stores its results there, on this node. A later run yields them
    * without computing them. Its stream throws {@link CheckpointException} at the first item that
@@ -99,12 +101,12 @@ public final class Compute {
   /**
    * Returns a {@code Compute} whose jobs count as hanging when they commit no checkpoint for this
    * long. The job then logs the stacks of its ranks, and kills the process of each rank that holds
-   * up the others. It resumes as after a crash, and within the same limits. If the world does not
-   * restart lost ranks, the job fails instead. Has no effect on {@link #map}.
+   * up the others or does not answer. It resumes as after a crash, and within the same limits. If
+   * the world does not restart lost ranks, the job fails instead. Has no effect on {@link #map}.
    *
    * @param timeout must also cover the start of the function, the writing of a checkpoint, and the
-   *     work after the last one. Time in which a rank, its host or this JVM is silent does not
-   *     count.
+   *     work after the last one. Time in which a host of the job or this JVM is known to be silent
+   *     does not count. The timeout is off while {@code mesh.debug.enabled} is on.
    * @throws IllegalArgumentException if it is not positive
    */
   public Compute withCheckpointTimeout(Duration timeout) {
@@ -187,8 +189,7 @@ public final class Compute {
     Prepared prepared = prepare(function);
     CompletableFuture<T> result = new CompletableFuture<>();
     Closure closure = prepared.closure().offer(ranks.system());
-    var spec =
-        new JobMember.Spec(UUID.randomUUID().toString(), closure, hasResult, location(prepared));
+    var spec = new JobMember.Spec(Claim.newRun(), closure, hasResult, location(prepared));
     CodeServer.get(ranks.system()).begin(prepared, result);
     CompletableFuture<List<byte[]>> job = Job.start(ranks, spec, checkpointTimeout);
     UnfinishedWork.get(ranks.system())

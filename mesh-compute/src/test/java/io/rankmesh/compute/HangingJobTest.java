@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
@@ -24,12 +23,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Jobs with a checkpoint timeout. {@code HangDetectorTest} has the decisions. */
-@MeshTest(
-    settings = {
-      "mesh.tolerated-silence = 10m",
-      "akka.cluster.failure-detector.acceptable-heartbeat-pause = 15s" // above the longest timeout
-    })
+/**
+ * Jobs with a checkpoint timeout. {@code CheckpointTimerTest} and {@code HangTest} have the
+ * decisions.
+ */
+@MeshTest(settings = {"mesh.tolerated-silence = 10m", "mesh.client.inspect-timeout = 2s"})
 class HangingJobTest {
   /** For jobs that never make progress, so that it does not matter how soon it passes. */
   private static final Duration AT_ONCE = Duration.ofMillis(20);
@@ -69,35 +67,33 @@ class HangingJobTest {
 
   @Test
   @Tag("faults")
-  @DisplayName("CO-17: a rank that blocks in native code is replaced, and a paused one is not")
+  @DisplayName("CO-17: a rank that blocks in native code is replaced, and so is a silent one")
   void restartsOnlyARankThatHangs(TestMesh mesh) throws Exception {
     World world =
         mesh.world(WorldSpec.named("native").withShape("slot=2").withJvmProcs().withRespawn());
     Path pipe = directory.resolve("pipe");
-    Path hang = directory.resolve("hang");
+    Path resumed = directory.resolve("resumed");
     assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
     List<ProcInfo> before = world.procs();
     CompletableFuture<ValueMesh<Integer>> job =
         compute(world, Duration.ofSeconds(8))
             .run(
                 rank -> {
-                  while (rank.attempt() == 1) {
+                  while (rank.attempt() < 3) {
                     rank.checkpoint(0);
-                    if (rank.index() == 1 && Files.exists(hang)) {
+                    if (rank.index() == 1 && rank.attempt() == 1) {
                       new FileInputStream(pipe.toFile()).close(); // waits for a writer
+                    } else if (rank.index() == 1) {
+                      Files.writeString(resumed, "");
                     }
                   }
                   return rank.attempt();
                 });
-    Waiting.until("a checkpoint", () -> Files.exists(directory.resolve("job/provenance")));
+    Waiting.until("the second attempt", () -> Files.exists(resumed));
 
-    mesh.pause(world, 0);
-    Waiting.until(
-        "the silence", () -> world.procs().get(0).health() instanceof ProcHealth.Unreachable);
-    mesh.resume(world, 0);
-    Files.createFile(hang);
+    mesh.pause(world, 1);
 
-    assertThat(get(job).values()).containsOnly(2);
+    assertThat(get(job).values()).containsOnly(3);
     assertThat(world.procs().get(0).pid()).isEqualTo(before.get(0).pid());
     assertThat(world.procs().get(1).pid()).isNotEqualTo(before.get(1).pid());
     get(world.stop());

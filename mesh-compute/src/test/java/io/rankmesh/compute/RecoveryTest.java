@@ -222,6 +222,8 @@ class RecoveryTest {
     assertThat(startsOf(4)).containsOnly(2);
     assertThat(startsOf(5)).containsOnly(4);
     assertThat(directory.resolve("job").toFile().list())
+        .hasSize(4)
+        .filteredOn(name -> !name.startsWith("rankmesh-run-"))
         .containsExactlyInAnyOrder("checkpoint-2", "checkpoint-3", "provenance");
   }
 
@@ -392,9 +394,60 @@ class RecoveryTest {
     assertThat(get(compute().run(function)).values()).containsOnly("first");
     gate("taken").complete(null);
 
-    assertThat(failureOf(earlier)).hasMessageContaining("another job has taken over the directory");
+    assertThat(failureOf(earlier)).hasMessageContaining("has taken it over");
     assertThat(gate("caught")).isDone();
     assertThat(get(compute().run(function)).values()).containsOnly("first");
+  }
+
+  @Test
+  @DisplayName("CO-19: a job that would resume after a takeover fails, and its successor goes on")
+  void doesNotRetakeItsDirectory() {
+    world = mesh.world(WORLD.withRespawn());
+    World other = mesh.world("slot=3");
+    RankFunction<Integer> function =
+        rank -> {
+          int step = rank.restore(Integer.class).orElse(0);
+          rank.checkpoint(step + 1);
+          gate("written " + step).complete(null);
+          gate("first has ended").get();
+          rank.checkpoint(step + 2);
+          return step + 2;
+        };
+    var first = compute().run(function);
+    get(gate("written 0"));
+    var second = Compute.on(other).withCheckpoints(directory.resolve("job")).run(function);
+    get(gate("written 1"));
+
+    mesh.kill(world, 0);
+
+    assertThat(failureOf(first)).hasMessageContaining("has taken it over");
+    gate("first has ended").complete(null);
+    assertThat(get(second).values()).containsOnly(3);
+    get(other.stop());
+  }
+
+  @Test
+  @DisplayName("CO-19: a job whose successor has deleted its checkpoint names that successor")
+  void explainsAFailureByTheTakeover() {
+    world = mesh.world(WORLD);
+    Compute.RankProcedure function =
+        rank -> {
+          rank.checkpoint(1);
+          rank.checkpoint(2);
+          if (rank.lastCheckpoint().orElseThrow().number() == 2) {
+            rank.barrier();
+            gate("written").complete(null);
+            gate("taken").join();
+            var unused = rank.restore(Integer.class);
+          }
+        };
+    var first = compute().execute(function);
+    get(gate("written"));
+
+    get(compute().execute(function));
+    gate("taken").complete(null);
+
+    assertThat(failureOf(first)).hasMessageContaining("has taken it over");
   }
 
   private static RankFunction<Integer> withRate(int rate) {
@@ -409,16 +462,13 @@ class RecoveryTest {
   }
 
   @Test
-  @DisplayName(
-      "CO-22: a job with other values is refused, harms nothing, and is accepted only once the other has ended")
+  @DisplayName("CO-22: a job with other values is refused, and harms nothing, until it is accepted")
   void refusesAnotherProgram() {
     world = mesh.world(WORLD);
     var first = compute().run(withRate(1));
     get(gate("written"));
 
     String refusal = failureOf(compute().run(withRate(1000))).getMessage();
-    assertThat(failureOf(accepting(refusal, withRate(1000))))
-        .hasMessageContaining("in use by a running job");
     gate("refused").complete(null);
 
     assertThat(refusal).contains("the captured value rate (RecoveryTest.java:");
@@ -438,24 +488,25 @@ class RecoveryTest {
   }
 
   @Test
-  @DisplayName("CO-22: a job that has no checkpoint yet is not taken over by another program")
-  void protectsAJobBeforeItsFirstCheckpoint() {
+  @DisplayName("CO-19: a job that another program has taken over records nothing")
+  void recordsNoProgramAfterATakeover() {
     world = mesh.world(WORLD);
     var first =
         compute()
             .execute(
                 rank -> {
                   gate("started").complete(null);
-                  gate("refused").join();
+                  gate("taken").join();
                   rank.checkpoint(1);
                 });
     get(gate("started"));
 
-    RankException refusal = failureOf(compute().run(rank -> rank.restore(Integer.class)));
-    gate("refused").complete(null);
+    RankFunction<Boolean> other = rank -> rank.restore(Integer.class).isPresent();
+    get(compute().run(other));
+    gate("taken").complete(null);
 
-    assertThat(refusal).hasMessageContaining("in use by a running job");
-    get(first);
+    assertThat(failureOf(first)).hasMessageContaining("has taken it over");
+    assertThat(get(compute().run(other)).values()).containsOnly(false);
   }
 
   @Test
@@ -525,15 +576,34 @@ class RecoveryTest {
       CompletableFuture<?> job = start(SMALL, 0, 4);
       Waiting.until("attempt 1", () -> BLOCKED.contains(1));
       Waiting.until("all ranks have restored their state", () -> STARTS.size() == 3);
-      Files.move(checkpoints, elsewhere);
+      Path removed = run == 0 ? checkpoints : checkpoints.resolve("checkpoint-2");
+      Files.move(removed, elsewhere);
       mesh.kill(world, 0);
 
       assertThat(failureOf(job))
-          .hasMessageContaining(
-              "has reached checkpoint 2, but finds no checkpoint in " + checkpoints);
-      Files.move(checkpoints, directory.resolve("empty-" + run));
-      Files.move(elsewhere, checkpoints);
+          .hasMessageContaining(run == 0 ? "deleted or replaced" : "has reached checkpoint 2");
+      Files.move(elsewhere, removed);
     }
+  }
+
+  @Test
+  @DisplayName("CO-11: a job notices damage in a saved file of any rank before its function runs")
+  void checksTheFilesOfEachRank() throws IOException {
+    world = mesh.world(WORLD);
+    Compute.RankProcedure job =
+        rank -> {
+          if (rank.lastCheckpoint().isEmpty()) {
+            rank.checkpoint(0, to -> Files.writeString(to.resolve("f" + rank.index()), "good"));
+          }
+        };
+    get(compute().execute(job));
+
+    for (int index = 0; index < 3; index++) {
+      Path file = Files.writeString(directory.resolve("job/checkpoint-1/files/f" + index), "evil");
+      assertThat(failureOf(compute().execute(job))).hasMessageContaining(file + " has the wrong");
+      Files.writeString(file, "good");
+    }
+    get(compute().execute(job));
   }
 
   @Test

@@ -48,9 +48,6 @@ class ReshapedJobTest {
     assertThat(failureOf(compute(world.slice("copy", 1)).execute(job)))
         .hasMessageContainingAll("ranks 0-3", "ranks 4-7");
 
-    assertThat(failureOf(compute(world, ALLOW_OTHER_SHAPE).execute(job)))
-        .hasMessageContaining("in use by a running job");
-
     Files.createFile(end);
     get(running);
   }

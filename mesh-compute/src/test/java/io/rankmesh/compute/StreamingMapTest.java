@@ -237,6 +237,28 @@ class StreamingMapTest {
   }
 
   @Test
+  @DisplayName("CO-19: a map that is taken over by another program fails, and stores nothing")
+  void failsAfterATakeover() {
+    Compute compute = Compute.on(world).withCheckpoints(directory);
+    Stream<Integer> first =
+        compute.map(
+            numbers(1),
+            (rank, item) -> {
+              CALLS.add(-1);
+              Waiting.until("the second map", () -> CALLS.contains(-2));
+              return 7;
+            });
+    var earlier = CompletableFuture.supplyAsync(first::toList, task -> new Thread(task).start());
+    Waiting.until("the first map", () -> CALLS.contains(-1));
+
+    assertThat(compute.map(numbers(1), SQUARE)).containsExactly(0);
+    CALLS.add(-2);
+
+    assertThatThrownBy(() -> get(earlier)).hasMessageContaining("has taken it over");
+    assertThat(compute.map(numbers(1), SQUARE)).containsExactly(0);
+  }
+
+  @Test
   void letsAnotherFunctionUseADirectoryThatWasDeleted() throws IOException {
     Path results = directory.resolve("results");
     Compute compute = Compute.on(world).withCheckpoints(results);

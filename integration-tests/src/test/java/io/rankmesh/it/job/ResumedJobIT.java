@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.it.RunningMesh;
 import io.rankmesh.it.deployment.ConsumerProject;
+import io.rankmesh.it.program.Installation;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import io.rankmesh.testing.Waiting;
@@ -67,6 +68,37 @@ class ResumedJobIT {
         finish(second);
       }
     }
+  }
+
+  @Test
+  @DisplayName("CO-17: the checkpoint timeout pauses while a host or the control plane is silent")
+  void outlastsASilence() throws IOException {
+    String main = "--main=" + HoldingProgram.class.getName();
+    Installation watchful =
+        Installation.current().with("mesh.client.advanced.subscription-renewal=1s");
+    try (RunningMesh mesh =
+            new RunningMesh("akka.cluster.failure-detector.acceptable-heartbeat-pause=2s");
+        Program run =
+            watchful.start(
+                "run", "--seed", mesh.seed(), main, classes.toString(), checkpoints.toString())) {
+      run.stdout().awaitLine("waiting for 1");
+      suspendBeyondTheTimeout(mesh.host());
+      run.stderr().awaitLine("no longer waiting for silent hosts");
+      Files.createFile(checkpoints.resolve("1"));
+
+      run.stdout().awaitLine("waiting for 2");
+      suspendBeyondTheTimeout(mesh.system());
+      Files.createFile(checkpoints.resolve("2"));
+
+      assertThat(run.awaitExit()).as("%s", run).isZero();
+    }
+  }
+
+  private static void suspendBeyondTheTimeout(Program node) {
+    node.send(Signal.STOP);
+    long end = System.nanoTime() + HoldingProgram.TIMEOUT.plusSeconds(1).toNanos();
+    Waiting.until("the checkpoint timeout", () -> System.nanoTime() - end > 0);
+    node.send(Signal.CONT);
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -211,6 +212,8 @@ public final class PrivateDirectory {
   public static List<Path> list(Path directory, String glob) throws IOException {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
       return StreamSupport.stream(files.spliterator(), false).toList();
+    } catch (DirectoryIteratorException e) {
+      throw e.getCause();
     }
   }
 

@@ -5,9 +5,11 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Adapter;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.membership.NodeActors;
@@ -26,6 +28,7 @@ import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueMesh;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldId.WorldRef;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -117,9 +120,46 @@ public record WorldClient(WorldWatch watch, Router router, Directory directory) 
     return new Rollouts(controlPlaneClient()).restart(watch, ranks, Change.Restart::new);
   }
 
+  /**
+   * Returns whether a host of these ranks is unreachable, or this client has lost contact with the
+   * control plane and so can't tell. The listeners of the {@link WorldWatch} learn of each change.
+   */
+  public boolean isSilent(Slice ranks) {
+    return !watch.hasContact()
+        || watch
+            .state()
+            .notAlive()
+            .filter(rank -> rank.proc().filter(WorldClient::hasSilentHost).isPresent())
+            .anyMatch(rank -> ranks.contains(rank.id().rank().value()));
+  }
+
+  private static boolean hasSilentHost(ProcInfo proc) {
+    return proc.health() instanceof ProcHealth.Unreachable silent && silent.host().isPresent();
+  }
+
+  /** Completes when the hosts of these ranks have answered. Fails if one has not in time. */
+  public CompletableFuture<Void> pingHosts(Slice ranks, Duration timeout) {
+    CachedWorld copy = watch.state();
+    CompletableFuture<?>[] answers =
+        ranks
+            .baseRanks()
+            .boxed()
+            .flatMap(rank -> copy.rank(rank).proc().stream())
+            .map(WorldClient::hostOf)
+            .distinct()
+            .map(host -> NodeActors.hostAgent(controlPlaneClient().system(), host).toClassic())
+            .map(agent -> Background.fromAkka(agent.resolveOne(timeout)))
+            .toArray(CompletableFuture<?>[]::new);
+    return CompletableFuture.allOf(answers);
+  }
+
+  private static String hostOf(ProcInfo proc) {
+    return proc.host().orElse(proc.node());
+  }
+
   /** Asks the host of a proc to kill it, because a job hangs in it. Delivered at most once. */
   public void killHung(ProcInfo proc) {
-    NodeActors.hostAgent(controlPlaneClient().system(), proc.host().orElse(proc.node()))
+    NodeActors.hostAgent(controlPlaneClient().system(), hostOf(proc))
         .tell(
             new HostMessage.KillHungProc(
                 new ProcIncarnation(proc.proc(), proc.incarnation().number())));

@@ -76,6 +76,9 @@ public final class WorldSubscription {
      */
     default void onStateOverdue(MeshException error) {}
 
+    /** Called at each answer of the control plane, and when a renewal has got none in time. */
+    default void onContact(boolean isAnswering) {}
+
     /** Called when the actor has stopped. */
     default void onClosed() {}
 
@@ -106,6 +109,8 @@ public final class WorldSubscription {
   public record Close() implements Command, DeadLetterSuppression {}
 
   private record Silence(Instant since, Duration length) implements Command {}
+
+  private record Unanswered() implements Command {}
 
   private record WarningDue() implements Command {}
 
@@ -148,6 +153,7 @@ public final class WorldSubscription {
         .onMessage(Notified.class, notified -> onNotification(notified.notification()))
         .onMessage(Sync.class, this::onSync)
         .onMessage(Renew.class, due -> renew())
+        .onMessage(Unanswered.class, due -> onUnanswered())
         .onMessage(WarningDue.class, due -> onWarningDue())
         .onMessage(Silence.class, this::onSilence)
         .onMessage(StateOverdue.class, this::onStateOverdue)
@@ -177,6 +183,7 @@ public final class WorldSubscription {
     if (!timers.isTimerActive(Silence.class)) {
       timeSilence(new Silence(WallClock.now(), Duration.ZERO));
       timers.startSingleTimer(new WarningDue(), client.outage().warnAfter());
+      timers.startSingleTimer(new Unanswered(), client.settings().retryInterval());
     }
     ClientSettings settings = client.settings();
     Duration retry =
@@ -256,6 +263,8 @@ public final class WorldSubscription {
   private Behavior<Command> onContact() {
     unavailable = Optional.empty();
     client.outage().onCurrent(self);
+    timers.cancel(new Unanswered());
+    listener.onContact(true);
     if (timers.isTimerActive(Silence.class)) {
       timers.cancel(Silence.class);
       timers.cancel(new WarningDue());
@@ -264,6 +273,11 @@ public final class WorldSubscription {
       timers.startSingleTimer(
           new Renew(), syncs.isEmpty() ? settings.subscriptionRenewal() : settings.retryInterval());
     }
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onUnanswered() {
+    listener.onContact(false);
     return Behaviors.same();
   }
 

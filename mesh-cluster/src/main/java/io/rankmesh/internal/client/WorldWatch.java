@@ -53,6 +53,7 @@ public final class WorldWatch implements WorldSubscription.Listener {
       new CompletableFuture<>();
   private final WorldDirectory directory = new WorldDirectory(this);
   private volatile CachedWorld state;
+  private volatile boolean hasContact = true;
 
   /**
    * Receives each change of the world's state, in order. It runs under the WorldWatch's lock, so it
@@ -117,6 +118,22 @@ public final class WorldWatch implements WorldSubscription.Listener {
   /** Returns the latest state. The object stays the same until the world changes. */
   public CachedWorld state() {
     return state;
+  }
+
+  /**
+   * Returns whether the control plane answers the renewals of the subscription. When that changes,
+   * the listeners get a diff between equal states.
+   */
+  boolean hasContact() {
+    return hasContact;
+  }
+
+  @Override
+  public void onContact(boolean isAnswering) {
+    if (hasContact != isAnswering) {
+      hasContact = isAnswering;
+      apply(same -> new WorldDiff(same, same, RankSet.none()));
+    }
   }
 
   /** Adds a listener, and returns the current state. The listener receives all later changes. */

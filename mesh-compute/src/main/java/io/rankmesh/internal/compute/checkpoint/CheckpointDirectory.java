@@ -11,11 +11,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.LongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -29,21 +27,17 @@ import org.slf4j.LoggerFactory;
  * checkpoint-7/rank-0, rank-1, ...   the state of each rank
  * checkpoint-7/files/                the files that the ranks have saved
  * checkpoint-7/manifest              the shape of the job, and all sizes and checksums
- * rankmesh-staging-UUID/             the {@link StagingArea} of an attempt
+ * rankmesh-run-ID/                   the {@link Claim} of the latest run
  * provenance                         the {@link ProvenanceFile}
  * </pre>
  *
  * <p>A checkpoint is committed by renaming its directory, so one that has its final name was
- * complete. An attempt first removes the staging areas of earlier ones. That fences ranks which
- * have outlived their driver: their writes and renames fail.
+ * complete.
  */
 record CheckpointDirectory(Path root) {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointDirectory.class);
   private static final String PREFIX = "checkpoint-";
-  private static final Pattern COMMITTED = Pattern.compile(PREFIX + "[1-9][0-9]{0,17}");
-  private static final String STAGING_PREFIX = "rankmesh-staging-";
-  private static final Pattern STAGING = Pattern.compile(STAGING_PREFIX + "[0-9a-f-]{36}");
-  private static final Pattern DRAFTS = Pattern.compile(STAGING.pattern() + StagingArea.DRAFTS);
+  private static final Pattern COMMITTED = Pattern.compile(PREFIX + "([1-9][0-9]{0,17})");
   private static final Pattern OWN_FILE = Pattern.compile("manifest|files|rank-[0-9]+");
 
   /** The number of checkpoints to keep. The older one is a fallback if the newest is damaged. */
@@ -52,46 +46,7 @@ record CheckpointDirectory(Path root) {
   /** How many checkpoints in a row a running job may delete before a reader has opened one. */
   private static final int MAX_OPENINGS = 100;
 
-  /**
-   * Takes over the directory: prevents all earlier attempts from committing, and returns the area
-   * of the new one.
-   */
-  StagingArea claim() {
-    StagingArea staging = new StagingArea(this, STAGING_PREFIX + UUID.randomUUID());
-    try {
-      PrivateDirectory.newDirectory(staging.path());
-      // Drafts come last. An attempt that lost them first could commit a part of its files.
-      for (Pattern kind : List.of(STAGING, DRAFTS)) {
-        for (Path earlier : entries(kind)) {
-          if (!earlier.equals(staging.path())) {
-            fence(earlier, staging.path());
-          }
-        }
-      }
-      PrivateDirectory.newDirectory(staging.drafts());
-      return staging;
-    } catch (IOException e) {
-      throw unusable(e);
-    }
-  }
-
-  /**
-   * Removes the staging directory of an earlier run of the job, so that its ranks can't commit a
-   * checkpoint. Each entry is renamed before it is deleted, because a commit may have resolved its
-   * path already. Either that rename or the commit then fails, so no half-deleted checkpoint is
-   * committed.
-   */
-  private static void fence(Path earlier, Path staging) throws IOException {
-    Path trash = staging.resolve(earlier.getFileName());
-    if (moveIfPresent(earlier, trash)) {
-      for (Path entry : entries(trash)) {
-        moveIfPresent(entry, trash.resolve("fenced-" + entry.getFileName()));
-      }
-      delete(trash);
-    }
-  }
-
-  private static boolean moveIfPresent(Path source, Path target) throws IOException {
+  static boolean moveIfPresent(Path source, Path target) throws IOException {
     try {
       Files.move(source, target, ATOMIC_MOVE);
       return true;
@@ -101,52 +56,12 @@ record CheckpointDirectory(Path root) {
   }
 
   /**
-   * Marks an attempt as running, until the lock is closed or this process exits. Returns empty on a
-   * file system without locks. Only a refusal depends on them, and no commit does.
-   */
-  static Optional<PrivateDirectory.Lock> lock(Path staging) {
-    try {
-      return PrivateDirectory.lock(staging.toRealPath());
-    } catch (IOException e) {
-      LOG.debug("cannot lock {}", staging, e);
-      return Optional.empty();
-    }
-  }
-
-  /** Returns the staging areas of the attempts that are known to be running. */
-  List<Path> running() {
-    List<Path> running = new ArrayList<>();
-    try {
-      for (Path staging : entries(STAGING)) {
-        try {
-          Optional<PrivateDirectory.Lock> lock = PrivateDirectory.lock(staging.toRealPath());
-          if (lock.isPresent()) {
-            lock.get().close();
-          } else {
-            running.add(staging);
-          }
-        } catch (IOException e) {
-          LOG.debug("cannot tell whether {} is in use", staging, e);
-        }
-      }
-      return running;
-    } catch (IOException e) {
-      throw unusable(e);
-    }
-  }
-
-  /**
    * Opens the newest checkpoint, if there is one. Opens a newer one if a running job deletes it
    * meanwhile.
    */
   <T> Optional<T> openLast(LongFunction<T> open) {
     for (int openings = 1; ; openings++) {
-      Optional<Long> last;
-      try {
-        last = committed().stream().findFirst();
-      } catch (IOException e) {
-        throw unusable(e);
-      }
+      Optional<Long> last = numbers(COMMITTED).stream().findFirst();
       try {
         return last.map(open::apply);
       } catch (CheckpointException e) {
@@ -158,34 +73,18 @@ record CheckpointDirectory(Path root) {
   }
 
   /**
-   * Checks that the directory's newest checkpoint is the one last reported to the driver, or the
-   * next. The job may have crashed after committing a checkpoint but before reporting it.
-   */
-  void requireLast(long reported, long found) {
-    if (found < reported || found > reported + 1) {
-      throw new CheckpointException(
-          "the job has reached %s, but finds %s in %s; put the directory on a file system that all hosts share, and let nothing else change it"
-              .formatted(describe(reported), describe(found), root));
-    }
-  }
-
-  private static String describe(long number) {
-    return number == 0 ? "no checkpoint" : "checkpoint " + number;
-  }
-
-  /**
    * Deletes the checkpoints that {@code newest} has made obsolete. Each is moved into {@code
    * staging} first, so that a crash leaves no partial checkpoint under a valid name.
    */
   void removeOld(long newest, Path staging) {
     try {
-      for (long old : committed()) {
+      for (long old : numbers(COMMITTED)) {
         Path trash = staging.resolve(PREFIX + old);
         if (old <= newest - KEPT && hasOnlyOwnFiles(old) && moveIfPresent(path(old), trash)) {
           delete(trash);
         }
       }
-    } catch (IOException e) {
+    } catch (IOException | CheckpointException e) {
       LOG.warn("cannot remove an old checkpoint from {}: {}", root, e.toString());
     }
   }
@@ -195,7 +94,7 @@ record CheckpointDirectory(Path root) {
     Path directory = path(number);
     return Files.isDirectory(directory, NOFOLLOW_LINKS)
         && Files.exists(directory.resolve(Manifest.NAME))
-        && entries(directory).stream().allMatch(file -> matches(OWN_FILE, file));
+        && PrivateDirectory.list(directory, "*").stream().allMatch(file -> matches(OWN_FILE, file));
   }
 
   CheckpointException unusable(IOException e) {
@@ -210,28 +109,31 @@ record CheckpointDirectory(Path root) {
     return root.resolve(PREFIX + number);
   }
 
-  /** Returns the numbers of the checkpoints, newest first. */
-  private List<Long> committed() throws IOException {
-    return entries(COMMITTED).stream()
-        .map(entry -> Long.parseLong(entry.getFileName().toString().substring(PREFIX.length())))
+  /**
+   * Returns the numbers of the entries with this name, whose group is the number, highest first.
+   */
+  List<Long> numbers(Pattern name) {
+    return entries(name).stream()
+        .map(entry -> Long.valueOf(name.matcher(entry.getFileName().toString()).replaceAll("$1")))
         .sorted(Comparator.reverseOrder())
         .toList();
   }
 
-  private List<Path> entries(Pattern name) throws IOException {
-    return entries(root).stream().filter(entry -> matches(name, entry)).toList();
+  /** Returns the entries with this name; none if the directory does not exist. */
+  List<Path> entries(Pattern name) {
+    try {
+      return PrivateDirectory.list(root, "*").stream()
+          .filter(entry -> matches(name, entry))
+          .toList();
+    } catch (NoSuchFileException e) {
+      return List.of();
+    } catch (IOException e) {
+      throw unusable(e);
+    }
   }
 
   private static boolean matches(Pattern name, Path file) {
     return name.matcher(file.getFileName().toString()).matches();
-  }
-
-  private static List<Path> entries(Path directory) throws IOException {
-    try (Stream<Path> entries = Files.list(directory)) {
-      return entries.toList();
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
   }
 
   /** Returns a directory and all that is below it, each directory before its content. */
@@ -249,7 +151,7 @@ record CheckpointDirectory(Path root) {
     return name.toString().replace(File.separatorChar, '/');
   }
 
-  /** Deletes as much of a directory tree as possible. A later {@link #claim} removes the rest. */
+  /** Deletes as much of a directory tree as possible. The next {@link Claim} removes the rest. */
   static void delete(Path tree) {
     try {
       List<Path> files = tree(tree);

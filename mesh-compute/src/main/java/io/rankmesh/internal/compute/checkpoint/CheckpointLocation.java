@@ -60,12 +60,12 @@ public record CheckpointLocation(
       }
       return directory;
     } catch (IOException e) {
-      throw unusable(e);
+      throw directory().unusable(e);
     }
   }
 
-  CheckpointException unusable(IOException e) {
-    return new CheckpointDirectory(Path.of(path)).unusable(e);
+  CheckpointDirectory directory() {
+    return new CheckpointDirectory(Path.of(path));
   }
 
   /**

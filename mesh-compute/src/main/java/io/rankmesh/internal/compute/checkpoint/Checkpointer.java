@@ -1,7 +1,5 @@
 package io.rankmesh.internal.compute.checkpoint;
 
-import static java.util.Objects.requireNonNull;
-
 import io.rankmesh.compute.Checkpoint;
 import io.rankmesh.compute.Checkpoint.FileSaver;
 import io.rankmesh.compute.CheckpointException;
@@ -11,27 +9,20 @@ import io.rankmesh.internal.compute.collective.Endpoint;
 import io.rankmesh.internal.compute.collective.Fault;
 import io.rankmesh.internal.compute.collective.Group;
 import io.rankmesh.internal.compute.collective.GroupCommunicator;
-import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.topology.RankSet;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes and restores a job's checkpoints on one rank, in one attempt. Each rank writes its own
  * files, and the first rank commits them. Create it on the thread of the job's function.
  */
 public final class Checkpointer {
-  private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
   private static final int ROOT = 0;
 
   private final GroupCommunicator ranks;
@@ -41,8 +32,8 @@ public final class Checkpointer {
   private final CheckpointDirectory directory;
   private final ProvenanceFile provenance;
   private final Driver driver;
-  private final AtomicReference<PrivateDirectory.Lock> lock = new AtomicReference<>();
-  private @Nullable StagingArea staging; // null until opened
+  private final StagingArea staging;
+  private boolean hasClaimed;
   private boolean hasCommitted;
 
   /** The number of the last committed checkpoint, or 0. */
@@ -59,32 +50,38 @@ public final class Checkpointer {
   public record Driver(
       Optional<Long> known, LongFunction<CountDownLatch> report, Consumer<Path> onCommitted) {}
 
-  /** What the first rank tells the others after it has claimed the directory. */
-  private record Start(String staging, long number) {}
-
-  public Checkpointer(Endpoint endpoint, Group group, CheckpointLocation location, Driver driver) {
+  /**
+   * @param run the id of the job, from {@link Claim#newRun}
+   */
+  public Checkpointer(
+      Endpoint endpoint,
+      Group group,
+      CheckpointLocation location,
+      String run,
+      int attempt,
+      Driver driver) {
     this.ranks = new GroupCommunicator(endpoint, group, Optional.of(Thread.currentThread()));
     this.worldRanks = RankSet.of(group.members().baseRanks()).toString();
     this.endpoint = endpoint;
     this.location = location;
-    this.directory = new CheckpointDirectory(Path.of(location.path()));
+    this.directory = location.directory();
     this.provenance = new ProvenanceFile(location);
     this.driver = driver;
+    this.staging = new StagingArea(new Claim(directory, run), attempt);
   }
 
   /**
-   * Takes over the checkpoint directory from earlier runs of the job, finds the last checkpoint and
-   * checks its files. All ranks must call this together.
+   * Takes the checkpoint directory over from earlier runs and attempts, finds the last checkpoint
+   * and checks its files. All ranks must call this together.
    */
   public void open() {
-    Start start = ranks.broadcast(isRoot() ? takeOver() : new Start("", 0), ROOT);
-    staging = new StagingArea(directory, start.staging());
-    staging.requireShared();
-    number = start.number();
-    stored().ifPresent(last -> last.verifyFiles(ranks.index(), ranks.size()));
+    number = ranks.broadcast(isRoot() ? takeOver() : 0L, ROOT);
+    hasClaimed = true;
     if (isRoot()) {
       report(number);
     }
+    requireClaim();
+    stored().ifPresent(last -> last.verifyFiles(ranks.index(), ranks.size()));
     ranks.synchronize("the check of the checkpoint directory");
   }
 
@@ -93,40 +90,48 @@ public final class Checkpointer {
   }
 
   /**
-   * Claims the directory. Checks it before, so that a job that is refused does not fence the one
-   * that is running, and again afterwards, when no other job can commit.
+   * Begins this attempt, and returns the number of the last checkpoint. The first report to the
+   * driver follows at once, and tells later attempts that the job has claimed the directory.
    */
-  private Start takeOver() {
-    location.create();
-    checkLast();
-    ProvenanceFile ofAttempt =
-        provenance.with("the shape or slice", ranks.shape() + " " + worldRanks);
-    if (driver.known().isEmpty()) { // a job that resumes was there first
-      ofAttempt.requireNoOtherJob();
+  private long takeOver() {
+    Claim claim = staging.claim();
+    if (driver.known().isEmpty()) {
+      location.create();
+      claim.take(this::checkLast);
     }
-    StagingArea claimed = directory.claim();
-    ofAttempt.recordAttempt(claimed.path());
-    CheckpointDirectory.lock(claimed.path()).ifPresent(lock::set);
-    endpoint.whenClosed().thenRun(this::unlock); // the function may never end
-    long last = checkLast();
-    driver.known().ifPresent(known -> directory.requireLast(known, last));
-    return new Start(claimed.name(), last);
+    claim.beginAttempt(staging.attempt());
+    long last = directory.openLast(this::stored).map(Checkpoint::number).orElse(0L);
+    if (last < driver.known().orElse(0L)) {
+      throw new CheckpointException(
+          "the job has reached checkpoint %s, which is no longer in %s; let nothing else change that directory"
+              .formatted(driver.known().orElseThrow(), directory.root()));
+    }
+    return last;
   }
 
-  /** Checks that this job may resume from the newest checkpoint. Returns its number, or 0. */
-  private long checkLast() {
+  /**
+   * Throws if this job has lost its directory. That explains any other failure, because its
+   * successor deletes the checkpoints that it reads.
+   */
+  public void requireClaim() {
+    if (hasClaimed) {
+      staging.claim().requireHeld();
+    }
+  }
+
+  /** Checks that this job may resume from the newest checkpoint. */
+  private void checkLast() {
     Optional<StoredCheckpoint> last = directory.openLast(this::stored);
     if (last.isPresent() && !location.options().contains(CheckpointOption.ALLOW_OTHER_SHAPE)) {
       Manifest written = last.get().manifest();
       if (!written.shape().equals(ranks.shape()) || !written.ranks().equals(worldRanks)) {
         throw new CheckpointException(
-            "%s was written in the shape %s on the ranks %s, but this job has the shape %s on the ranks %s; use the same, or another directory. If the other job has ended, and this one can redistribute the state, pass Compute.CheckpointOption.ALLOW_OTHER_SHAPE"
+            "%s was written in the shape %s on the ranks %s, but this job has the shape %s on the ranks %s; use the same, or another directory. If this job can redistribute the state, pass Compute.CheckpointOption.ALLOW_OTHER_SHAPE"
                 .formatted(
                     last.get(), written.shape(), written.ranks(), ranks.shape(), worldRanks));
       }
     }
     provenance.check(last.isPresent());
-    return last.map(Checkpoint::number).orElse(0L);
   }
 
   private void report(long checkpoint) {
@@ -166,19 +171,18 @@ public final class Checkpointer {
    */
   public void write(Object state, Optional<FileSaver> files) {
     byte[] bytes = endpoint.codec().serialize(state);
-    StagingArea area = requireNonNull(staging);
     long next = number + 1;
     ranks.requireOwner();
     try {
       if (isRoot()) {
-        area.begin(next);
+        staging.begin(next);
       }
       ranks.synchronize("checkpoint()");
-      List<Entry> own = new ArrayList<>(List.of(area.write(next, ranks.index(), bytes)));
-      files.ifPresent(saver -> own.addAll(area.save(next, ranks.index(), saver)));
+      List<Entry> own = new ArrayList<>(List.of(staging.write(next, ranks.index(), bytes)));
+      files.ifPresent(saver -> own.addAll(staging.save(next, ranks.index(), saver)));
       List<List<Entry>> all = ranks.gather(own, ROOT);
       if (isRoot()) {
-        commit(area, new Manifest(next, ranks.shape(), worldRanks, area.merge(next, all)));
+        commit(new Manifest(next, ranks.shape(), worldRanks, staging.merge(next, all)));
       }
       ranks.synchronize("the commit of checkpoint()");
       number = next;
@@ -188,37 +192,23 @@ public final class Checkpointer {
     }
   }
 
-  private void commit(StagingArea area, Manifest manifest) {
+  private void commit(Manifest manifest) {
     if (!hasCommitted) {
-      provenance.record(area.path());
+      provenance.record(staging.claim());
     }
-    area.commit(manifest);
+    staging.commit(manifest);
     hasCommitted = true;
     driver.onCommitted().accept(directory.path(manifest.number()));
     report(manifest.number());
   }
 
   /**
-   * Ends the use of the directory. Keeps the staging area after a failure, because other ranks may
-   * still be writing.
-   *
-   * @param hasReturned whether the job's function has returned
+   * Removes the staging area after the job's function has returned. It stays after a failure,
+   * because other ranks may still be writing.
    */
-  public void close(boolean hasReturned) {
-    unlock();
-    if (isRoot() && hasReturned && endpoint.fault().isEmpty()) {
-      requireNonNull(staging).remove();
-    }
-  }
-
-  private void unlock() {
-    PrivateDirectory.Lock held = lock.getAndSet(null);
-    try {
-      if (held != null) {
-        held.close();
-      }
-    } catch (IOException e) {
-      LOG.warn("cannot unlock {}: {}", location.path(), e.toString());
+  public void onReturned() {
+    if (isRoot() && endpoint.fault().isEmpty()) {
+      staging.remove();
     }
   }
 }

@@ -3,23 +3,17 @@ package io.rankmesh.internal.compute.checkpoint;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rankmesh.compute.CheckpointException;
-import io.rankmesh.internal.compute.closure.CodeServer.ProgramDigests;
 import io.rankmesh.internal.compute.closure.CodeServer.ProgramDigests.NamedDigest;
 import io.rankmesh.internal.compute.graph.Digests;
-import io.rankmesh.internal.os.PrivateDirectory;
-import java.io.FileOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.CopyOption;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
@@ -57,14 +51,6 @@ final class ProvenanceFile {
     this.file = Path.of(location.path(), NAME);
   }
 
-  /** Returns the same file for a program that has one more input. */
-  ProvenanceFile with(String input, String value) {
-    Map<String, String> inputs = new HashMap<>(location.provenance().inputs());
-    inputs.put(input, value);
-    return new ProvenanceFile(
-        location.withProvenance(new ProgramDigests(inputs, location.provenance().values())));
-  }
-
   /**
    * How this program differs from a recorded one.
    *
@@ -81,73 +67,48 @@ final class ProvenanceFile {
    */
   void check(boolean hasWork) {
     if (hasWork || Files.exists(file)) {
-      changeSince(file).ifPresent(this::requireAccepted);
+      change().ifPresent(this::requireAccepted);
     }
   }
 
   private void requireAccepted(Change change) {
     if (!location.acceptedChanges().contains(change.code())) {
       throw new CheckpointException(
-          "%s has the work of a program that %s. To read a checkpoint, use Checkpoint.latest. To start afresh, use another directory. If the other program has ended and its work is still valid, continue it with the environment variable MESH_ACCEPT_CHANGE=%s"
+          "%s has the work of a program that %s. To read a checkpoint, use Checkpoint.latest. To start afresh, use another directory. If that work is still valid, continue it, which ends any run that still uses the directory, with the environment variable MESH_ACCEPT_CHANGE=%s"
               .formatted(location.path(), change.how(), change.code()));
     }
   }
 
-  /** Refuses a directory in which a job of another program is running, even after an acceptance. */
-  void requireNoOtherJob() {
-    for (Path staging : new CheckpointDirectory(Path.of(location.path())).running()) {
-      Optional<Change> change = changeSince(staging.resolve(NAME));
-      if (change.isPresent() && Files.exists(staging.resolve(NAME))) {
-        throw new CheckpointException(
-            "%s is in use by a running job that %s. To read its checkpoints, use Checkpoint.latest. Otherwise use another directory, or wait until that job has ended"
-                .formatted(location.path(), change.get().how()));
+  /** Records this program, which is about to store work. Refuses as {@link #check} does. */
+  void record(Claim claim) {
+    claim.requireHeld();
+    Optional<Change> change = Files.exists(file) ? change() : Optional.empty();
+    change.ifPresent(this::requireAccepted);
+    if (change.isPresent() || Files.notExists(file)) {
+      String id = UUID.randomUUID().toString();
+      Path draft = claim.path().resolve(NAME + "-" + id);
+      try {
+        var text = new ByteArrayOutputStream();
+        content(id).store(text, "The digests of what has produced this directory");
+        StagingArea.writeDurably(draft, text.toByteArray());
+        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+      } catch (IOException e) {
+        throw claim.unusable(e);
       }
     }
+    change.ifPresent(
+        it ->
+            LOG.warn("continuing the work in {} of a program that {}", location.path(), it.how()));
   }
 
-  /** Records this program in the staging area of its attempt, for {@link #requireNoOtherJob}. */
-  void recordAttempt(Path staging) {
-    try {
-      write(staging.resolve(NAME), staging);
-    } catch (IOException e) {
-      throw location.unusable(e);
-    }
-  }
-
-  /**
-   * Records this program, which is about to store work. Refuses as {@link #check} does.
-   *
-   * @param drafts where to write the file before it is renamed
-   */
-  void record(Path drafts) {
-    try {
-      if (Files.notExists(file)) {
-        try {
-          write(file, drafts);
-        } catch (FileAlreadyExistsException e) {
-          LOG.debug("another program has just created {}", file, e);
-        }
-      }
-      Optional<Change> change = changeSince(file);
-      if (change.isPresent()) {
-        requireAccepted(change.get());
-        write(file, drafts, StandardCopyOption.ATOMIC_MOVE);
-        LOG.warn(
-            "continuing the work in {} of a program that {}", location.path(), change.get().how());
-      }
-    } catch (IOException e) {
-      throw location.unusable(e);
-    }
-  }
-
-  private Optional<Change> changeSince(Path recorded) {
+  private Optional<Change> change() {
     Properties stored = new Properties();
-    try (InputStream in = Files.newInputStream(recorded)) {
+    try (InputStream in = Files.newInputStream(file)) {
       stored.load(in);
     } catch (NoSuchFileException | IllegalArgumentException missingOrDamaged) {
       stored.clear();
     } catch (IOException e) {
-      throw location.unusable(e);
+      throw location.directory().unusable(e);
     }
     String id = stored.getProperty(ID, "");
     List<String> changes = changes(stored, content(id));
@@ -156,9 +117,7 @@ final class ProvenanceFile {
     }
     return Optional.of(
         new Change(
-            id.isEmpty()
-                ? "has left no valid " + recorded
-                : "differs in " + describe(changes, stored),
+            id.isEmpty() ? "has left no valid " + file : "differs in " + describe(changes, stored),
             "%08x".formatted((int) Digests.of((id + changes).getBytes(UTF_8)))));
   }
 
@@ -221,19 +180,5 @@ final class ProvenanceFile {
     location.provenance().inputs().forEach(add);
     location.provenance().values().forEach((key, value) -> add.accept(VALUE + key, value.digest()));
     return content;
-  }
-
-  private void write(Path target, Path drafts, CopyOption... move) throws IOException {
-    String id = UUID.randomUUID().toString();
-    Path draft = drafts.resolve(NAME + "-" + id);
-    try {
-      try (FileOutputStream out = new FileOutputStream(PrivateDirectory.newFile(draft).toFile())) {
-        content(id).store(out, "The digests of what has produced this directory");
-        out.getFD().sync();
-      }
-      Files.move(draft, target, move);
-    } finally {
-      Files.deleteIfExists(draft);
-    }
   }
 }

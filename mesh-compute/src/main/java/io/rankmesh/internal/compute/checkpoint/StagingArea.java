@@ -24,40 +24,24 @@ import java.util.TreeMap;
 
 /**
  * Where one attempt of a job writes its checkpoints, until it commits them by renaming. A later
- * attempt {@linkplain CheckpointDirectory#claim removes} the area, which makes all methods fail.
+ * attempt or run removes the area, which makes all methods fail.
  *
  * <pre>
- * rankmesh-staging-UUID/8/            the checkpoint that is being written
- * rankmesh-staging-UUID/provenance    the program of this attempt
- * rankmesh-staging-UUID/lock          locked while the attempt runs
- * rankmesh-staging-UUID-drafts/8-3/   where rank 3 saves its files
+ * rankmesh-run-ID/2/8/        checkpoint 8, while attempt 2 writes it
+ * rankmesh-drafts-ID/2/8-3/   where rank 3 saves its files for it
  * </pre>
- *
- * <p>The drafts are apart from the rest, because a library may create the parents of its files. It
- * would otherwise bring a removed area back.
  */
-record StagingArea(CheckpointDirectory directory, String name) {
-  static final String DRAFTS = "-drafts";
-
+record StagingArea(Claim claim, int attempt) {
   Path path() {
-    return directory.root().resolve(name);
+    return claim.path().resolve(Integer.toString(attempt));
   }
 
   Path drafts() {
-    return directory.root().resolve(name + DRAFTS);
+    return claim.drafts().resolve(Integer.toString(attempt));
   }
 
   private Path pending(long number) {
     return path().resolve(Long.toString(number));
-  }
-
-  /** Checks that this rank sees the area that the first rank has created. */
-  void requireShared() {
-    if (!Files.isDirectory(path())) {
-      throw new CheckpointException(
-          "the checkpoint directory %s is not the one that the first rank sees, or another job has taken it over; put it on a file system that all hosts share"
-              .formatted(directory.root()));
-    }
   }
 
   /**
@@ -145,12 +129,12 @@ record StagingArea(CheckpointDirectory directory, String name) {
         && (int) Files.getAttribute(file, "unix:nlink") > 1;
   }
 
-  private static void createUnlessPresent(Path directory) throws IOException {
+  static void createUnlessPresent(Path directory) throws IOException {
     try {
       PrivateDirectory.newDirectory(directory);
-    } catch (FileAlreadyExistsException ofAnotherRank) {
-      if (!Files.isDirectory(directory)) {
-        throw ofAnotherRank;
+    } catch (FileAlreadyExistsException e) {
+      if (Files.isRegularFile(directory)) {
+        throw e;
       }
     }
   }
@@ -169,7 +153,7 @@ record StagingArea(CheckpointDirectory directory, String name) {
         if (earlier != null && !entry.isDirectory()) {
           throw new CheckpointException(
               "cannot write %s: the ranks with the indices %s and %s have both saved this file; put rank.index() into its name, or save it on one rank only"
-                  .formatted(directory.path(number).resolve(entry.name()), earlier, index));
+                  .formatted(claim.directory().path(number).resolve(entry.name()), earlier, index));
         }
       }
     }
@@ -183,31 +167,33 @@ record StagingArea(CheckpointDirectory directory, String name) {
     try {
       writeDurably(pending.resolve(Manifest.NAME), manifest.text().getBytes(ISO_8859_1));
       sync(pending);
-      Files.move(pending, directory.path(number), ATOMIC_MOVE);
-      sync(directory.root());
+      Files.move(pending, claim.directory().path(number), ATOMIC_MOVE);
+      sync(claim.directory().root());
     } catch (IOException e) {
       throw notWritten(number, e);
     }
-    directory.removeOld(number, path());
+    claim.directory().removeOld(number, path());
   }
 
   /** Removes the area of an attempt that writes no more. */
   void remove() {
     CheckpointDirectory.delete(path());
-    CheckpointDirectory.delete(drafts());
+    CheckpointDirectory.delete(claim.drafts());
   }
 
   private CheckpointException notWritten(long number, Exception e) {
+    claim.requireHeld();
     String why =
         Files.notExists(path())
-            ? "another job has taken over the directory, or it was deleted; give each job its own"
+            ? "a later attempt of the job has replaced this one"
             : e instanceof IOException
                 ? e + "; check the free space and the permissions"
                 : "the code that saves its files threw " + e;
-    return new CheckpointException("cannot write " + directory.path(number) + ": " + why, e);
+    return new CheckpointException(
+        "cannot write " + claim.directory().path(number) + ": " + why, e);
   }
 
-  private static void writeDurably(Path file, byte[] bytes) throws IOException {
+  static void writeDurably(Path file, byte[] bytes) throws IOException {
     try (FileChannel out = FileChannel.open(PrivateDirectory.newFile(file), WRITE)) {
       int done = 0;
       while (done < bytes.length) {

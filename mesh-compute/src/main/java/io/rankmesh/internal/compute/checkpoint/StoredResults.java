@@ -10,16 +10,19 @@ import java.io.DataOutputStream;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,22 +33,26 @@ import org.slf4j.LoggerFactory;
  * can skip the finished items. Thread-safe; all methods may block, and throw {@link
  * CheckpointException}, as do the suppliers that they return.
  *
- * <p>Each run that computes something writes a file of its own. A record has the index of an item,
- * a digest of the item, a watermark (a lower bound for the indexes of all later records), the
- * result and a checksum. Records are in order of completion; the watermark tells a reader when to
- * stop searching a file for an item. A file ends at its first incomplete or damaged record, so the
- * items from there on are computed again.
+ * <p>Each run that computes something writes a file with the next number, and checks its {@link
+ * Claim} before each write. One write can still arrive after the claim is lost, so a newer file has
+ * precedence. The results in that write are as valid as the earlier ones of the same file.
+ *
+ * <p>A record has the index of an item, a digest of the item, a watermark (a lower bound for the
+ * indexes of all later records), the result and a checksum. Records are in order of completion; the
+ * watermark tells a reader when to stop searching a file for an item. A file ends at its first
+ * incomplete or damaged record, so the items from there on are computed again.
  */
 public final class StoredResults {
   private static final Logger LOG = LoggerFactory.getLogger(StoredResults.class);
-  private static final String RESULTS = ".results";
+  private static final Pattern RESULTS = Pattern.compile("map-([1-9][0-9]{0,17})\\.results");
   private static final int HEADER_BYTES = 3 * Long.BYTES + 2 * Integer.BYTES;
   private static final int BUFFER_BYTES = 64 << 10;
 
   private final CheckpointLocation location;
   private final ProvenanceFile provenance;
+  private final Claim claim;
   private final List<Closeable> opened = new ArrayList<>();
-  private @Nullable List<Reader> readers; // null until the first lookup
+  private @Nullable List<Reader> readers; // newest first; null until the claim is taken
   private @Nullable Writer writer; // null until the first result is added
   private boolean isClosed;
 
@@ -108,13 +115,19 @@ public final class StoredResults {
     private long position;
 
     Writer() throws IOException {
-      Path path = Path.of(location.path(), "map-" + UUID.randomUUID() + RESULTS);
-      provenance.record(Path.of(location.path()));
-      PrivateDirectory.newFile(path);
-      this.out =
-          keep(
-              new DataOutputStream(
-                  new BufferedOutputStream(new FileOutputStream(path.toFile()), BUFFER_BYTES)));
+      provenance.record(claim);
+      Path path = fileOf(claim.directory().numbers(RESULTS).stream().findFirst().orElse(0L) + 1);
+      Path draft = PrivateDirectory.newFile(claim.path().resolve("results"));
+      Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
+      OutputStream checked =
+          new FileOutputStream(path.toFile(), true) {
+            @Override
+            public void write(byte[] bytes, int from, int count) throws IOException {
+              claim.requireHeld();
+              super.write(bytes, from, count);
+            }
+          };
+      this.out = new DataOutputStream(new BufferedOutputStream(keep(checked), BUFFER_BYTES));
       this.file = keep(new RandomAccessFile(path.toFile(), "r"));
     }
 
@@ -129,12 +142,15 @@ public final class StoredResults {
     }
   }
 
-  /**
-   * Creates the store. The directory is not accessed until the first {@link #find} or {@link #add}.
-   */
+  /** Creates the store. The first {@link #find} claims the directory. */
   public StoredResults(CheckpointLocation location) {
     this.location = location;
     this.provenance = new ProvenanceFile(location);
+    this.claim = new Claim(location.directory(), Claim.newRun());
+  }
+
+  private Path fileOf(long number) {
+    return Path.of(location.path(), "map-" + number + ".results");
   }
 
   /**
@@ -146,29 +162,30 @@ public final class StoredResults {
       Optional<Supplier<byte[]>> result = Optional.empty();
       for (Reader reader : isClosed ? List.<Reader>of() : readers()) {
         Found found = reader.take(index);
-        if (found != null && found.digest() != digest) {
-          throw new CheckpointException(
-              "item %s is not the one whose result is stored in %s; give the map the same items as before, or another directory"
-                  .formatted(index, location.path()));
-        } else if (found != null) {
+        if (found != null && result.isEmpty()) {
+          if (found.digest() != digest) {
+            throw new CheckpointException(
+                "item %s is not the one whose result is stored in %s; give the map the same items as before, or another directory"
+                    .formatted(index, location.path()));
+          }
           result = Optional.of(found.result());
         }
       }
       return result;
     } catch (IOException e) {
-      throw location.unusable(e);
+      throw claim.unusable(e);
     }
   }
 
   private List<Reader> readers() throws IOException {
     if (readers == null) {
       List<Reader> all = new ArrayList<>();
-      List<Path> files = PrivateDirectory.list(location.create(), "map-*" + RESULTS);
-      provenance.check(!files.isEmpty());
-      provenance.requireNoOtherJob();
-      for (Path file : files) {
-        all.add(new Reader(file));
+      location.create();
+      claim.take(() -> provenance.check(!claim.directory().numbers(RESULTS).isEmpty()));
+      for (long number : claim.directory().numbers(RESULTS)) {
+        all.add(new Reader(fileOf(number)));
       }
+      claim.requireHeld(); // or else one of these files might be a successor's
       if (!all.isEmpty()) {
         location.logResumption("the stored results of a map");
       }
@@ -178,7 +195,8 @@ public final class StoredResults {
   }
 
   /**
-   * Appends the result for one input item of {@code Compute.map} to this run's file.
+   * Appends the result for one input item of {@code Compute.map} to this run's file. Call {@link
+   * #find} first.
    *
    * @param watermark a lower bound for the {@code index} of all later calls
    * @return a supplier that reads the result back, valid after {@link #flush}
@@ -190,7 +208,7 @@ public final class StoredResults {
       }
       return writer.add(header(index, digest, watermark, result), result);
     } catch (IOException e) {
-      throw location.unusable(e);
+      throw claim.unusable(e);
     }
   }
 
@@ -201,7 +219,7 @@ public final class StoredResults {
         writer.out.flush();
       }
     } catch (IOException e) {
-      throw location.unusable(e);
+      throw claim.unusable(e);
     }
   }
 
@@ -212,7 +230,7 @@ public final class StoredResults {
       file.readFully(result);
       return result;
     } catch (IOException e) {
-      throw location.unusable(e);
+      throw claim.unusable(e);
     }
   }
 
@@ -221,14 +239,14 @@ public final class StoredResults {
     return file;
   }
 
-  /** Closes the files. */
+  /** Closes the files, and drops the results that were not flushed. */
   public synchronized void close() {
     isClosed = true;
     for (Closeable file : opened) {
       try {
         file.close();
       } catch (IOException e) {
-        LOG.warn("{}", location.unusable(e).getMessage());
+        LOG.warn("{}", claim.directory().unusable(e).getMessage());
       }
     }
   }

@@ -16,6 +16,7 @@ import io.rankmesh.internal.compute.collective.GroupCommunicator;
 import io.rankmesh.internal.compute.collective.Packet;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
 import io.rankmesh.internal.compute.job.JobMember.Params;
+import io.rankmesh.internal.stacks.ThreadStacks;
 import io.rankmesh.topology.RankSet;
 import java.util.List;
 import java.util.Map;
@@ -117,13 +118,12 @@ final class Attempt {
    * Returns what the running function is doing. The stack of one that waits for other ranks starts
    * at its call of the mesh, so that ranks at the same place have equal stacks.
    */
-  JobMember.Status status(boolean withStack) {
+  JobMember.Status status() {
     RankSet awaited = endpoint.awaitedRanks();
     Thread running = thread;
-    List<String> frames =
-        withStack && running != null
-            ? Stream.of(running.getStackTrace()).map(StackTraceElement::toString).toList()
-            : List.of();
+    StackTraceElement[] stack =
+        running == null ? new StackTraceElement[0] : running.getStackTrace();
+    List<String> frames = ThreadStacks.visible(stack).stream().map(frame -> "at " + frame).toList();
     List<String> shown =
         frames.subList(0, Math.max(0, outermost(frames, Attempt.class.getName() + ".call(")));
     int call = awaited.isEmpty() ? 0 : outermost(shown, GroupCommunicator.class.getName());
@@ -166,19 +166,21 @@ final class Attempt {
 
   private byte[] call(Checkpointer.Driver driver) throws Exception {
     RankScope.Received function = site.function();
+    String run = params.job().id();
     Optional<Checkpointer> checkpoints =
-        params.job().checkpoints().map(where -> new Checkpointer(endpoint, group, where, driver));
-    boolean hasReturned = false;
+        params
+            .job()
+            .checkpoints()
+            .map(where -> new Checkpointer(endpoint, group, where, run, params.attempt(), driver));
     try (RankScope scope = new RankScope(site, function)) {
       checkpoints.ifPresent(Checkpointer::open);
       JobContext rank = new JobContext(endpoint, group, scope, params.attempt(), checkpoints);
       byte[] result = apply(function.code(), rank);
-      hasReturned = true;
+      checkpoints.ifPresent(Checkpointer::onReturned);
       return result;
-    } finally {
-      if (checkpoints.isPresent()) {
-        checkpoints.get().close(hasReturned);
-      }
+    } catch (Exception e) {
+      checkpoints.ifPresent(Checkpointer::requireClaim);
+      throw e;
     }
   }
 

@@ -9,18 +9,12 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Gathered;
-import io.rankmesh.MeshException;
 import io.rankmesh.OwnedActorMesh;
 import io.rankmesh.Reply;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.actor.FailureCause;
-import io.rankmesh.admin.RankFailure;
-import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldProblems;
-import io.rankmesh.admin.WorldProblems.WorldCause;
-import io.rankmesh.compute.RankException;
 import io.rankmesh.internal.cache.CachedWorld;
-import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldWatch;
@@ -32,20 +26,19 @@ import io.rankmesh.internal.compute.job.JobMember.AtCheckpoint;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
 import io.rankmesh.internal.compute.job.JobMember.Status;
 import io.rankmesh.internal.concurrent.Futures;
-import io.rankmesh.internal.error.ErrorText;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.Timers;
-import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -55,7 +48,7 @@ import java.util.concurrent.CompletableFuture;
  * JobState} decides whether the job succeeds, fails or tries again.
  */
 public final class Job {
-  /** The timeout of a request for the status or the abort of a {@link JobMember}. */
+  /** The timeout of a request for the abort of a {@link JobMember}. */
   private static final Duration ASK_TIMEOUT = Duration.ofMinutes(10);
 
   /**
@@ -64,11 +57,13 @@ public final class Job {
    */
   private static final Duration DIAGNOSIS_TIMEOUT = JobMember.INTERRUPT_AFTER.multipliedBy(2);
 
-  private static final Duration LONG_WAIT = Duration.ofSeconds(30);
+  /**
+   * How many times longer than an inspection the job waits for a host or a rank after its
+   * checkpoint timeout, because a rank that does not answer is killed.
+   */
+  private static final int PATIENCE = 5;
 
-  private static final String STUCK =
-      "%d attempts in a row have ended without a new checkpoint; remove the cause, or checkpoint more often"
-          .formatted(JobState.MAX_ATTEMPTS_WITHOUT_CHECKPOINT);
+  private static final Duration LONG_WAIT = Duration.ofSeconds(30);
 
   private sealed interface Command extends DeadLetterSuppression {}
 
@@ -86,9 +81,11 @@ public final class Job {
 
   private record DiagnosisTimedOut(int attempt) implements Command {}
 
-  private record Poll(int attempt) implements Command {}
+  private record TimedOut(Instant deadline) implements Command {}
 
-  private record Polled(int attempt, long sentNanos, Gathered<Status> answers) implements Command {}
+  /** The answers that were requested at a deadline; empty if a host has not answered. */
+  private record Examined(Instant deadline, Optional<Gathered<Status>> answers)
+      implements Command {}
 
   private record CannotContinue(String why) implements Command {}
 
@@ -103,7 +100,8 @@ public final class Job {
   private final JobMember.Spec spec;
   private final JobState state;
   private final FailedStarts failedStarts;
-  private final Optional<HangDetector> hangs;
+  private final JobErrors errors;
+  private final Optional<CheckpointTimer> checkpointTimer;
   private final CompletableFuture<List<byte[]>> result;
   private Optional<JobLaunch> launch = Optional.empty(); // the launch in progress
   private volatile Optional<OwnedActorMesh<JobMember.Command>> members = Optional.empty();
@@ -130,7 +128,11 @@ public final class Job {
     List<ProcId> procs = ranks.slice().baseRanks().mapToObj(ranks.id()::proc).toList();
     this.state = new JobState(procs, spec.checkpoints().isPresent());
     this.failedStarts = new FailedStarts(FailedStarts.patience(ranks));
-    this.hangs = checkpointTimeout.map(timeout -> new HangDetector(ranks.id(), timeout));
+    this.errors = new JobErrors(ranks, spec, state);
+    this.checkpointTimer =
+        checkpointTimeout
+            .filter(timeout -> !world.settings().debugging().isEnabled())
+            .map(timeout -> new CheckpointTimer(Timeouts.limited(timeout)));
     this.result = result;
   }
 
@@ -150,13 +152,9 @@ public final class Job {
     try {
       ranks.system().systemActorOf(job, "mesh-job-" + UUID.randomUUID(), MeshProps.DEFAULT);
     } catch (IllegalStateException terminating) {
-      result.completeExceptionally(terminated(ranks));
+      result.completeExceptionally(JobErrors.terminated(ranks));
     }
     return result;
-  }
-
-  private static MeshException terminated(WorldSlice ranks) {
-    return new MeshException(ranks + ": the ActorSystem of the job's caller was terminated");
   }
 
   private Behavior<Command> start() {
@@ -176,8 +174,8 @@ public final class Job {
         .onMessage(Changed.class, changed -> onChanged(changed.diff()))
         .onMessage(Replied.class, this::onReplied)
         .onMessage(Checkpointed.class, this::onCheckpointed)
-        .onMessage(Poll.class, due -> poll(due.attempt()))
-        .onMessage(Polled.class, this::onPolled)
+        .onMessage(TimedOut.class, expired -> examine(expired.deadline()))
+        .onMessage(Examined.class, this::onExamined)
         .onMessage(AbortAnswered.class, this::onAbortAnswered)
         .onMessage(DiagnosisTimedOut.class, this::onDiagnosisTimedOut)
         .onMessage(CannotContinue.class, cannot -> fail(Optional.of(cannot.why())))
@@ -235,8 +233,7 @@ public final class Job {
     if (!result.isDone()) {
       run(ready.members(), 0);
       spec.checkpoints().ifPresent(directory -> awaitCheckpoint());
-      hangs.ifPresent(HangDetector::reset);
-      schedulePoll();
+      restartTimer();
     }
     return advance();
   }
@@ -259,6 +256,9 @@ public final class Job {
       failedStarts.reset();
     }
     state.observe(diff.after(), diff.ranks());
+    checkpointTimer
+        .filter(timer -> timer.setPaused(world.isSilent(ranks.slice()), AwakeClock.instant()))
+        .ifPresent(this::schedule);
     return advance();
   }
 
@@ -333,60 +333,80 @@ public final class Job {
         spec.checkpoints().orElseThrow().logResumption("checkpoint " + at.value().number());
       }
       state.onCheckpoint(at.value().number());
-      hangs.ifPresent(HangDetector::reset);
+      restartTimer();
     }
     awaitCheckpoint();
     return Behaviors.same();
   }
 
-  private void schedulePoll() {
-    hangs.ifPresent(
-        detector ->
-            timers.startSingleTimer(Poll.class, new Poll(state.attempt()), detector.interval()));
+  private void restartTimer() {
+    checkpointTimer.ifPresent(
+        timer -> {
+          timer.restart(AwakeClock.instant());
+          schedule(timer);
+        });
   }
 
-  private Behavior<Command> poll(int attempt) {
-    if (state.isRunning(attempt) && members.isPresent()) {
-      boolean withStack = hangs.orElseThrow().isDue();
-      long sentNanos = System.nanoTime();
-      require(
-          members
-              .get()
-              .ask(Status.class, replyTo -> new JobMember.GetStatus(withStack, replyTo))
-              .withTimeout(ASK_TIMEOUT)
-              .gather()
-              .thenAccept(answers -> self.tell(new Polled(attempt, sentNanos, answers))));
+  private void schedule(CheckpointTimer timer) {
+    Optional<Instant> deadline = timer.deadline();
+    if (deadline.isPresent()) {
+      Duration left = Duration.between(AwakeClock.instant(), deadline.get());
+      timers.startSingleTimer(TimedOut.class, new TimedOut(deadline.get()), left);
+    }
+  }
+
+  /** Returns whether the job still runs, and neither a checkpoint nor a pause has intervened. */
+  private boolean isCurrent(Instant deadline) {
+    return state.isRunning(state.attempt())
+        && checkpointTimer.flatMap(CheckpointTimer::deadline).equals(Optional.of(deadline));
+  }
+
+  /**
+   * Asks the ranks what they are doing. Asks their hosts first, because the failure detector needs
+   * some seconds to report a silent one.
+   */
+  private Behavior<Command> examine(Instant deadline) {
+    if (isCurrent(deadline) && members.isPresent()) {
+      Duration patience = world.settings().inspectTimeout().multipliedBy(PATIENCE);
+      var ask = members.get().ask(Status.class, JobMember.GetStatus::new).withTimeout(patience);
+      world
+          .pingHosts(ranks.slice(), patience)
+          .thenCompose(done -> ask.gather())
+          .handle((answers, silence) -> new Examined(deadline, Optional.ofNullable(answers)))
+          .thenAccept(self::tell);
     }
     return Behaviors.same();
   }
 
-  /** Counts a poll only if all ranks have answered, and the control plane can reach them too. */
-  private Behavior<Command> onPolled(Polled polled) {
-    if (!state.isRunning(polled.attempt())) {
-      return Behaviors.same();
+  private Behavior<Command> onExamined(Examined examined) {
+    if (isCurrent(examined.deadline())) {
+      Duration timeout = checkpointTimer.orElseThrow().timeout();
+      examined
+          .answers()
+          .flatMap(answers -> Hang.diagnose(ranks.id(), timeout, statuses(answers)))
+          .ifPresent(this::onHang);
+      restartTimer();
     }
-    CachedWorld copy = world.watch().state();
-    Map<Integer, Status> statuses = new HashMap<>();
-    for (int index = 0; index < ranks.slice().size(); index++) {
-      int rank = ranks.slice().baseRank(index);
-      if (polled.answers().replies().get(index) instanceof Reply.Value<Status> answer
-          && copy.rank(rank).isHealthy()) {
-        statuses.put(rank, answer.value());
-      }
-    }
-    if (statuses.size() == ranks.slice().size()) {
-      Duration took = Duration.ofNanos(System.nanoTime() - polled.sentNanos());
-      hangs.orElseThrow().onPolled(took, statuses).ifPresent(hang -> onHang(hang, copy));
-    }
-    schedulePoll();
     return advance();
+  }
+
+  private Map<Integer, Status> statuses(Gathered<Status> answers) {
+    Map<Integer, Status> byRank = new TreeMap<>();
+    for (int index = 0; index < ranks.slice().size(); index++) {
+      Status missing = state.awaits(state.attempt(), index) ? Status.SILENT : Status.ENDED;
+      byRank.put(
+          ranks.slice().baseRank(index),
+          answers.replies().get(index) instanceof Reply.Value<Status> own ? own.value() : missing);
+    }
+    return byRank;
   }
 
   /**
    * Has the hosts kill the ranks that hold up the job, which then recovers as from a crash. If the
    * world would not restart them, only the job fails.
    */
-  private void onHang(HangDetector.Hang hang, CachedWorld copy) {
+  private void onHang(Hang hang) {
+    CachedWorld copy = world.watch().state();
     boolean recovers = ranks.restartsLostRanks();
     boolean kills = recovers && !hang.culprits().isEmpty();
     String action = kills ? "; killing " + ranks.id() + "[" + hang.culprits() + "]" : "";
@@ -439,7 +459,7 @@ public final class Job {
           return succeed();
         }
         default -> {
-          return fail(Optional.of(STUCK).filter(stuck -> state.isStuck()));
+          return fail(Optional.of(JobErrors.STUCK).filter(stuck -> state.isStuck()));
         }
       }
     }
@@ -456,29 +476,11 @@ public final class Job {
       return;
     }
     loggedAttempt = state.attempt();
-    String text =
-        "%s\nThe job will resume from its last checkpoint in %s"
-            .formatted(describeCause(), spec.checkpoints().orElseThrow().path());
     if (state.isPlanned()) {
-      context.getLog().info("{}", text);
+      context.getLog().info("{}", errors.describeRecovery());
     } else {
-      context.getLog().warn("{}", text);
+      context.getLog().warn("{}", errors.describeRecovery());
     }
-  }
-
-  /**
-   * Describes why the attempt has failed. Appends the first exception of a different class that a
-   * rank has thrown, because that may be the root cause.
-   */
-  private String describeCause() {
-    Fault cause = state.cause().orElseThrow();
-    return cause.text()
-        + state.otherExceptions().stream()
-            .filter(other -> !other.exceptionClass().equals(cause.exceptionClass()))
-            .flatMap(other -> other.text().lines())
-            .findFirst()
-            .map("\nBesides, "::concat)
-            .orElse("");
   }
 
   /**
@@ -498,9 +500,9 @@ public final class Job {
    */
   private Behavior<Command> fail(Optional<String> obstacle) {
     launch.ifPresent(JobLaunch::cancel);
-    RuntimeException failure = failure(obstacle);
+    RuntimeException failure = errors.failure(world.watch().state(), obstacle);
     if (!result.isDone()) {
-      world.reportResult(problems(failure));
+      world.reportResult(errors.problems(failure, lastName));
     }
     Behavior<Command> stopping = stop(() -> {});
     result.completeExceptionally(failure);
@@ -521,54 +523,8 @@ public final class Job {
         .build();
   }
 
-  /**
-   * Returns the exception with which the job's future fails. While the world is stopping, it names
-   * a missing rank as the cause only if the control plane has reported a lost rank.
-   */
-  private RuntimeException failure(Optional<String> obstacle) {
-    Optional<String> end = endOfWorld();
-    Optional<Fault> cause =
-        state.cause().filter(fault -> end.isEmpty() || !fault.isLoss() || state.hasLostRank());
-    if (cause.isEmpty()) {
-      String why = end.or(() -> obstacle).orElseThrow();
-      return new MeshException(ranks + ": the job can't continue: " + why);
-    }
-    boolean wouldResume = spec.checkpoints().isPresent() && cause.get().isLoss();
-    Optional<String> why = obstacle.or(() -> end).filter(any -> wouldResume);
-    RankException failure =
-        cause
-            .get()
-            .toDriverException(
-                describeCause() + why.map("\nThe job can't continue: "::concat).orElse(""));
-    state.otherExceptions().forEach(other -> failure.addSuppressed(other.toException()));
-    return failure;
-  }
-
-  private Optional<String> endOfWorld() {
-    CachedWorld copy = world.watch().state();
-    String problems = ErrorText.indented(copy.summary().causes().lines());
-    return copy.end()
-        .map(TerminationCause::how)
-        .or(
-            () ->
-                Optional.of("is being stopped" + problems)
-                    .filter(is -> copy.summary().isStopping()))
-        .map(how -> "world " + ranks.id() + " " + how);
-  }
-
-  private WorldProblems problems(RuntimeException failure) {
-    if (failure instanceof RankException rank && rank.getCause() != null) {
-      ActorId member = ranks.id().proc(rank.rank()).actor(lastName, 0);
-      StackTrace thrown = StackTrace.of(rank.getCause());
-      return WorldProblems.of(
-          RankFailure.ofActor(
-              member, thrown, Instant.EPOCH, "", 0)); // the control plane adds time, node and pid
-    }
-    return WorldProblems.of(new WorldCause.JobFailed(Throwables.message(failure)));
-  }
-
   private Behavior<Command> onPostStop() {
-    result.completeExceptionally(terminated(ranks));
+    result.completeExceptionally(JobErrors.terminated(ranks));
     return Behaviors.same();
   }
 }

@@ -50,7 +50,7 @@ public final class JobMember {
   /**
    * What all attempts of a job have in common.
    *
-   * @param id unique in the mesh
+   * @param id a result of {@code Claim.newRun}
    * @param function a {@code RankFunction} if it has a result, else a {@link RankProcedure}
    */
   public record Spec(
@@ -111,19 +111,23 @@ public final class JobMember {
    */
   record AtCheckpoint(long number) implements MeshSerializable {}
 
-  /** Asks what the job's function is doing, for the {@link HangDetector}. Answered at once. */
-  record GetStatus(boolean withStack, ActorRef<Status> replyTo) implements Command {}
+  /** Asks what the job's function is doing, to diagnose a {@link Hang}. Answered at once. */
+  record GetStatus(ActorRef<Status> replyTo) implements Command {}
 
   /**
    * The reply to {@link GetStatus}.
    *
    * @param isRunning false once the function has ended
    * @param awaited the ranks of the world that it waits for in a collective, send or receive
-   * @param frames its stack, innermost first, if that was requested
+   * @param frames the lines of its stack, innermost first
    */
   record Status(boolean isRunning, RankSet awaited, List<String> frames)
       implements MeshSerializable {
     static final Status ENDED = new Status(false, RankSet.none(), List.of());
+
+    /** Stands for a rank that has not answered, although its host has. */
+    static final Status SILENT =
+        new Status(true, RankSet.none(), List.of("does not answer; is its heap nearly full?"));
   }
 
   /**
@@ -317,9 +321,7 @@ public final class JobMember {
   }
 
   private Behavior<Command> onGetStatus(GetStatus request) {
-    request
-        .replyTo()
-        .tell(outcome.isPresent() ? Status.ENDED : attempt.status(request.withStack()));
+    request.replyTo().tell(outcome.isPresent() ? Status.ENDED : attempt.status());
     return Behaviors.same();
   }
 

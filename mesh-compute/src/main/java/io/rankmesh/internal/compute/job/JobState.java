@@ -340,13 +340,13 @@ public final class JobState {
   /**
    * Returns whether the job knows why it has aborted the attempt. All members must have answered
    * the abort, and the control plane must have confirmed any suspected loss. After {@link
-   * #onDiagnosisTimedOut}, all answers or a confirmation suffice.
+   * #onDiagnosisTimedOut}, all answers, a confirmation or a hang suffice.
    */
   private boolean isCauseKnown() {
     boolean haveAllAnswered = aborted.cardinality() == procs.size();
     boolean isExplained = hasLostRank() || isPlanned() || isWorldEnding;
     return hasDiagnosisTimedOut
-        ? haveAllAnswered || isExplained
+        ? haveAllAnswered || isExplained || causes.containsKey(Kind.HUNG)
         : haveAllAnswered && (isExplained || !causes.containsKey(Kind.SUSPECTED));
   }
 }

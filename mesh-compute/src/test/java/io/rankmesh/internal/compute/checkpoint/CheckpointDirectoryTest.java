@@ -13,6 +13,7 @@ import io.rankmesh.internal.compute.checkpoint.Manifest.Entry;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.testing.SyncedFiles;
 import io.rankmesh.topology.Shape;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -33,6 +35,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each test starts with checkpoints 1 and 2 of two ranks. */
@@ -46,9 +50,21 @@ class CheckpointDirectoryTest {
   @BeforeEach
   void writeTwo() {
     directory = new CheckpointDirectory(root);
-    staging = directory.claim();
+    staging = claim(directory);
     commit(staging, 1);
     commit(staging, 2);
+  }
+
+  /** Begins the first attempt of a new run. */
+  private static StagingArea claim(CheckpointDirectory directory) {
+    Claim claim = new Claim(directory, Claim.newRun());
+    claim.take(() -> {});
+    return begin(claim, 1);
+  }
+
+  private static StagingArea begin(Claim claim, int attempt) {
+    claim.beginAttempt(attempt);
+    return new StagingArea(claim, attempt);
   }
 
   /** Writes the state of a rank, and a file with the same text. */
@@ -123,14 +139,16 @@ class CheckpointDirectoryTest {
     staging.begin(3);
     write(staging, 3, 1);
     assertThat(restore()).containsExactly("2 of 0", "2 of 1");
-    writeAll(directory.claim(), 3);
+    writeAll(claim(directory), 3);
     assertThat(restore()).containsExactly("2 of 0", "2 of 1");
 
-    StagingArea last = directory.claim();
+    StagingArea last = claim(directory);
     commit(last, 3);
     last.remove();
 
-    assertThat(root.toFile().list()).containsExactlyInAnyOrder("checkpoint-2", "checkpoint-3");
+    assertThat(root.toFile().list())
+        .containsExactlyInAnyOrder(
+            "checkpoint-2", "checkpoint-3", "rankmesh-run-" + last.claim().run());
     assertThat(restore()).containsExactly("3 of 0", "3 of 1");
   }
 
@@ -139,20 +157,76 @@ class CheckpointDirectoryTest {
   void fencesEarlierWriters() {
     Manifest manifest = writeAll(staging, 3);
 
-    directory.claim();
+    claim(directory);
 
-    String why = "another job has taken over the directory";
+    String why = "has taken it over";
     assertThatThrownBy(() -> staging.commit(manifest)).hasMessageContaining(why);
     assertThatThrownBy(() -> staging.begin(3)).hasMessageContaining(why);
     assertThatThrownBy(() -> write(staging, 3, 0)).hasMessageContaining(why);
-    assertThatThrownBy(() -> staging.requireShared()).hasMessageContaining("taken it");
     assertThat(restore()).containsExactly("2 of 0", "2 of 1");
+  }
+
+  @Test
+  @DisplayName("CO-19: a run that has lost its claim names its successor, and changes nothing")
+  void doesNotRetakeALostClaim() throws IOException {
+    StagingArea successor = claim(directory);
+    Manifest manifest = writeAll(successor, 3);
+    Map<Path, Object> before = changeTimes();
+
+    assertThatThrownBy(() -> begin(staging.claim(), 2))
+        .hasMessageContainingAll("process " + ProcessHandle.current().pid(), "has taken it over");
+    directory.removeOld(9, staging.path());
+    staging.remove();
+
+    assertThat(changeTimes()).isEqualTo(before);
+    successor.commit(manifest);
+  }
+
+  @Test
+  @DisplayName("CO-19: of runs that claim a directory at the same time, exactly one keeps it")
+  void hasOneOwner() {
+    for (int round = 0; round < 50; round++) {
+      List<Claim> claims =
+          Stream.generate(() -> new Claim(directory, Claim.newRun())).limit(4).toList();
+      Phaser start = new Phaser(claims.size());
+      Stream<CompletableFuture<?>> takes =
+          claims.stream()
+              .map(
+                  claim ->
+                      CompletableFuture.runAsync(
+                          () -> {
+                            start.arriveAndAwaitAdvance();
+                            try {
+                              claim.take(() -> {});
+                            } catch (CheckpointException e) {
+                              assertThat(e).hasMessageContaining("has taken it over");
+                            }
+                          },
+                          task -> new Thread(task).start()));
+
+      get(CompletableFuture.allOf(takes.toArray(CompletableFuture<?>[]::new)));
+
+      assertThat(claims).filteredOn(claim -> Files.exists(claim.path())).hasSize(1);
+    }
+  }
+
+  @Test
+  @DisplayName("CO-10: once an attempt has begun, no earlier one can begin or commit")
+  void fencesEarlierAttempts() {
+    Manifest ofFirst = writeAll(staging, 3);
+    StagingArea third = begin(staging.claim(), 3);
+    Manifest ofThird = writeAll(third, 3);
+
+    assertThatThrownBy(() -> begin(staging.claim(), 2)).hasMessageContaining("a later attempt");
+    assertThatThrownBy(() -> staging.commit(ofFirst)).hasMessageContaining("a later attempt");
+    assertThat(staging.drafts()).doesNotExist();
+    third.commit(ofThird);
   }
 
   @Test
   @DisplayName("CO-10: a claim that races with a writer finds the last checkpoint that it commits")
   void fencesARunningWriter() {
-    StagingArea claim = directory.claim();
+    StagingArea claim = claim(directory);
     for (int round = 0; round < 10; round++) {
       StagingArea earlier = claim;
       CompletableFuture<Void> isWriting = new CompletableFuture<>();
@@ -167,10 +241,10 @@ class CheckpointDirectoryTest {
                           }));
       get(CompletableFuture.anyOf(isWriting, writer));
 
-      claim = directory.claim();
+      claim = claim(directory);
       long found = last().number();
 
-      assertThatThrownBy(() -> get(writer)).hasMessageContaining("another job has taken over");
+      assertThatThrownBy(() -> get(writer)).hasMessageContaining("has taken it over");
       assertThat(root.resolve("checkpoint-" + (found + 1))).doesNotExist();
       assertThat(restore()).containsExactly(found + " of 0", found + " of 1");
     }
@@ -229,7 +303,7 @@ class CheckpointDirectoryTest {
   void reportsUnusableCheckpoints() throws IOException {
     Path file = Files.createFile(root.resolve("checkpoint-3"));
     assertThatThrownBy(this::restore).hasMessageStartingWith("cannot read " + file);
-    assertThatThrownBy(() -> new CheckpointDirectory(file.resolve("below")).claim())
+    assertThatThrownBy(() -> claim(new CheckpointDirectory(file.resolve("below"))))
         .hasMessageStartingWith("cannot use the checkpoint directory " + file);
   }
 
@@ -245,7 +319,7 @@ class CheckpointDirectoryTest {
             Files.createFile(root.resolve("manifest")),
             Files.createDirectory(root.resolve("staging-" + UUID.randomUUID())));
 
-    StagingArea next = directory.claim();
+    StagingArea next = claim(directory);
     LongStream.rangeClosed(3, 5).forEach(number -> commit(next, number));
 
     assertThat(files).allMatch(Files::exists);
@@ -295,18 +369,6 @@ class CheckpointDirectoryTest {
   }
 
   @Test
-  @DisplayName(
-      "CO-11: a job resumes only from the checkpoint that it has reported, or the next one")
-  void acceptsOneUnreportedCheckpoint() {
-    directory.requireLast(1, 2);
-    directory.requireLast(2, 2);
-    for (long reported : List.of(0L, 3L)) {
-      assertThatThrownBy(() -> directory.requireLast(reported, 2))
-          .hasMessageContaining("but finds checkpoint 2");
-    }
-  }
-
-  @Test
   @DisplayName("CO-10: a state that takes several writes and reads is restored intact")
   void restoresALargeState() {
     byte[] state = new byte[600_001];
@@ -325,12 +387,12 @@ class CheckpointDirectoryTest {
     FileSaver library =
         draft -> {
           Files.writeString(draft.resolve("first"), "lost in the takeover");
-          directory.claim();
+          claim(directory);
           Files.writeString(Files.createDirectories(draft).resolve("second"), "half");
         };
 
-    assertThatThrownBy(() -> staging.save(3, 0, library)).hasMessageContaining("taken over");
-    assertThatThrownBy(() -> staging.begin(4)).hasMessageContaining("taken over");
+    assertThatThrownBy(() -> staging.save(3, 0, library)).hasMessageContaining("taken it over");
+    assertThatThrownBy(() -> staging.begin(4)).hasMessageContaining("taken it over");
   }
 
   @Test
@@ -398,6 +460,27 @@ class CheckpointDirectoryTest {
       copy = second.directory();
     }
     assertThat(copy.getParent()).doesNotExist();
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  @DisplayName("CO-15: a reader that is closed keeps no file open")
+  void closesItsFiles() throws IOException {
+    Checkpoint reader = Checkpoint.latest(root).orElseThrow();
+    assertThat(openFiles()).isNotEmpty();
+
+    reader.close();
+
+    assertThat(openFiles()).isEmpty();
+  }
+
+  private List<File> openFiles() throws IOException {
+    List<File> open = new ArrayList<>();
+    for (File descriptor : new File("/proc/self/fd").listFiles()) {
+      open.add(descriptor.getCanonicalFile());
+    }
+    Path real = root.toRealPath();
+    return open.stream().filter(file -> file.toPath().startsWith(real)).toList();
   }
 
   @Test

@@ -30,6 +30,12 @@ class ProvenanceFileTest {
             List.of(accepted)));
   }
 
+  private Claim claim() {
+    Claim claim = new Claim(new CheckpointDirectory(directory), Claim.newRun());
+    claim.take(() -> {});
+    return claim;
+  }
+
   private static String refusal(ProvenanceFile file) {
     CheckpointException refusal =
         catchThrowableOfType(CheckpointException.class, () -> file.check(true));
@@ -44,7 +50,7 @@ class ProvenanceFileTest {
   @DisplayName(
       "CO-22: a change is named, and its code accepts that change once, when the program stores work")
   void acceptsAChangeOnce() {
-    of(FIRST).record(directory);
+    of(FIRST).record(claim());
     String refusal = refusal(of(FIXED));
     String code = code(refusal);
     assertThat(refusal).contains("class A").doesNotContain("a-1.jar");
@@ -52,7 +58,7 @@ class ProvenanceFileTest {
 
     of(FIXED, code).check(true);
     of(FIRST).check(true);
-    of(FIXED, code).record(directory);
+    of(FIXED, code).record(claim());
 
     of(FIXED).check(true);
     refusal(of(FIRST, code));
@@ -62,9 +68,9 @@ class ProvenanceFileTest {
   void letsAnyProgramUseADirectoryWithoutWork() {
     of(FIRST).check(false);
 
-    of(FIXED).record(directory);
+    of(FIXED).record(claim());
 
-    assertThat(catchThrowableOfType(CheckpointException.class, () -> of(FIRST).record(directory)))
+    assertThat(catchThrowableOfType(CheckpointException.class, () -> of(FIRST).record(claim())))
         .isNotNull();
   }
 
@@ -72,21 +78,21 @@ class ProvenanceFileTest {
   void refusesWorkWithoutARecord() {
     ProvenanceFile accepted = of(FIRST, code(refusal(of(FIRST))));
     accepted.check(true);
-    accepted.record(directory);
+    accepted.record(claim());
 
     of(FIRST).check(true);
   }
 
   @Test
   void ignoresTheNameOfAJarAndStoresOnlySaltedDigests() throws IOException {
-    of(FIRST).record(directory);
+    of(FIRST).record(claim());
 
     of(Map.of("class A", "1", "jar a-2.jar", "secret")).check(true);
     Path file = directory.resolve("provenance");
     List<String> digests =
         Files.readAllLines(file).stream().filter(line -> !line.startsWith("#")).toList();
     Files.delete(file);
-    of(FIRST).record(directory);
+    of(FIRST).record(claim());
 
     assertThat(Files.readString(file)).doesNotContain("secret").doesNotContain(digests);
   }
@@ -94,7 +100,7 @@ class ProvenanceFileTest {
   @Test
   @DisplayName("CO-22: a renamed variable is a change, unlike a renamed jar")
   void refusesARenamedVariable() {
-    of(Map.of("variable A", "1")).record(directory);
+    of(Map.of("variable A", "1")).record(claim());
 
     assertThat(refusal(of(Map.of("variable B", "1")))).contains("variable A", "variable B");
   }
@@ -102,7 +108,7 @@ class ProvenanceFileTest {
   @Test
   @DisplayName("CO-22: files that have swapped their contents are not taken for renamed ones")
   void refusesSwappedFiles() {
-    of(Map.of("shipped a", "1", "shipped b", "2")).record(directory);
+    of(Map.of("shipped a", "1", "shipped b", "2")).record(claim());
 
     assertThat(refusal(of(Map.of("shipped a", "2", "shipped b", "1"))))
         .contains("shipped a", "shipped b");
@@ -111,7 +117,7 @@ class ProvenanceFileTest {
   @Test
   @DisplayName("CO-22: a jar with a new name and new contents is not taken for a renamed one")
   void refusesAnUpgradedJar() {
-    of(Map.of("jar a-1.jar", "1")).record(directory);
+    of(Map.of("jar a-1.jar", "1")).record(claim());
 
     assertThat(refusal(of(Map.of("jar a-2.jar", "2")))).contains("a-1.jar", "a-2.jar");
   }

@@ -37,12 +37,18 @@ class StoredResultsTest {
 
   /** Stores the index of each item as its result, in this order. */
   private void store(int... items) {
-    StoredResults results = open(PROGRAM);
+    StoredResults results = claim(open(PROGRAM));
     for (int i = 0; i < items.length; i++) {
       int watermark = Arrays.stream(items, i, items.length).min().orElseThrow();
       results.add(items[i], 7, watermark, new byte[] {(byte) items[i]});
     }
+    results.flush();
     results.close();
+  }
+
+  private static StoredResults claim(StoredResults results) {
+    var unused = results.find(0, 7);
+    return results;
   }
 
   private static List<Integer> found(StoredResults results) {
@@ -62,6 +68,36 @@ class StoredResultsTest {
     store(7, 4);
 
     assertThat(found(open(PROGRAM))).containsExactly(0, 1, 3, 4, 6, 7);
+  }
+
+  @Test
+  @DisplayName("CO-19: a map that has lost its claim stores no result, and records no program")
+  void storesNothingAfterATakeover() {
+    StoredResults ofOtherProgram = claim(open(Map.of("class A", "3")));
+    StoredResults writing = claim(open(PROGRAM));
+    assertThatThrownBy(() -> ofOtherProgram.add(0, 7, 0, new byte[] {100}))
+        .hasMessageContaining("has taken it over");
+    writing.add(0, 7, 0, new byte[] {0});
+    writing.flush();
+
+    store(2);
+
+    writing.add(1, 7, 1, new byte[] {1});
+    assertThatThrownBy(writing::flush).hasMessageContaining("has taken it over");
+    writing.close();
+    assertThat(found(open(PROGRAM))).containsExactly(0, 2);
+  }
+
+  @Test
+  void prefersANewerResultToOneThatArrivedAfterATakeover() {
+    for (int run = 1; run <= 11; run++) {
+      StoredResults results = claim(open(PROGRAM));
+      results.add(1, run == 11 ? 7 : 0, 1, new byte[] {(byte) run});
+      results.flush();
+      results.close();
+    }
+
+    assertThat(found(open(PROGRAM))).containsExactly(11);
   }
 
   @Test

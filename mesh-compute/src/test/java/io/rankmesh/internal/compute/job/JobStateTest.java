@@ -113,6 +113,16 @@ class JobStateTest {
   }
 
   @Test
+  @DisplayName("CO-17: a job that can't resume fails although its hanging rank does not answer")
+  void failsWithoutTheAnswerOfAHangingRank() {
+    job.onHang(Fault.of(PROCS.get(1), "hangs"), false);
+    answersAbort(0);
+    job.onDiagnosisTimedOut(1);
+
+    assertThat(phase()).isEqualTo(FAILED);
+  }
+
+  @Test
   void succeedsWhenAllHaveReturnedEvenIfOneIsLostAfterwards() {
     returns(1, 11);
     shows(1, KILLED);

@@ -2,7 +2,6 @@ package io.rankmesh.internal.compute.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.internal.compute.job.HangDetector.Hang;
 import io.rankmesh.internal.compute.job.JobMember.Status;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
@@ -13,55 +12,30 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-class HangDetectorTest {
+class HangTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Status BUSY = new Status(true, RankSet.none(), List.of("read"));
-
-  private final HangDetector detector = new HangDetector(WorldCopy.WORLD, TIMEOUT);
 
   private static Status waitingFor(Integer... ranks) {
     return new Status(true, RankSet.of(List.of(ranks)), List.of("barrier"));
   }
 
-  /** Polls without delay for this long, and returns the first hang. */
-  private Optional<Hang> pollFor(Duration time, Status... statuses) {
+  private static Optional<Hang> diagnose(Status... statuses) {
     Map<Integer, Status> byRank = new HashMap<>();
     List.of(statuses).forEach(status -> byRank.put(byRank.size(), status));
-    Optional<Hang> hang = Optional.empty();
-    for (long left = time.dividedBy(detector.interval()); left > 0 && hang.isEmpty(); left--) {
-      hang = detector.onPolled(Duration.ZERO, byRank);
-    }
-    return hang;
+    return Hang.diagnose(WorldCopy.WORLD, TIMEOUT, byRank);
   }
 
-  private Hang hangOf(Status... statuses) {
-    return pollFor(TIMEOUT.multipliedBy(2), statuses).orElseThrow();
+  private static Hang hangOf(Status... statuses) {
+    return diagnose(statuses).orElseThrow();
   }
 
   @Test
-  @DisplayName("CO-17: a job hangs one poll after its timeout, counted from its last checkpoint")
-  void startsAgainAfterACheckpoint() {
-    assertThat(pollFor(TIMEOUT, BUSY)).isEmpty();
-    detector.reset();
-    assertThat(pollFor(TIMEOUT, BUSY)).isEmpty();
-
-    assertThat(detector.isDue()).isTrue();
-    assertThat(pollFor(detector.interval(), BUSY)).isPresent();
-    assertThat(pollFor(TIMEOUT, BUSY)).isEmpty();
-  }
-
-  @Test
-  @DisplayName("CO-17: a silence does not count, and the ranks get as long again to reconnect")
-  void extendsTheTimeoutByTheLongestSilence() {
-    Duration silence = Duration.ofSeconds(30);
-    pollFor(TIMEOUT, BUSY);
-
-    for (int repeated = 0; repeated < 3; repeated++) {
-      assertThat(detector.onPolled(silence, Map.of(0, BUSY))).isEmpty();
-    }
-
-    assertThat(pollFor(silence, BUSY)).isEmpty();
-    assertThat(pollFor(detector.interval(), BUSY)).isPresent();
+  @DisplayName("CO-17: a rank that does not answer is blamed, beside those that others wait for")
+  void blamesASilentRank() {
+    assertThat(hangOf(BUSY, Status.SILENT).culprits().stream()).containsExactly(1);
+    assertThat(hangOf(waitingFor(2), Status.SILENT, BUSY).culprits().stream())
+        .containsExactly(1, 2);
   }
 
   @Test
@@ -89,6 +63,6 @@ class HangDetectorTest {
 
   @Test
   void findsNoHangWhileTheResultsAreFetched() {
-    assertThat(pollFor(TIMEOUT.multipliedBy(2), Status.ENDED, Status.ENDED)).isEmpty();
+    assertThat(diagnose(Status.ENDED, Status.ENDED)).isEmpty();
   }
 }
