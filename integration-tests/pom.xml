@@ -23,6 +23,7 @@
     <mesh.timeouts>${project.build.testOutputDirectory}/timeouts.conf</mesh.timeouts>
     <!-- Whether the JVMs that the tests start share a class data archive. -->
     <mesh.test.archive>false</mesh.test.archive>
+    <log4j.version>2.24.3</log4j.version>
   </properties>
 
   <dependencies>
@@ -140,6 +141,36 @@
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}</outputDirectory>
+              <stripVersion>true</stripVersion>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- For LoggingIT. A second SLF4J provider must stay off the class path of the tests. -->
+            <id>log4j</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.logging.log4j</groupId>
+                  <artifactId>log4j-api</artifactId>
+                  <version>${log4j.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.logging.log4j</groupId>
+                  <artifactId>log4j-core</artifactId>
+                  <version>${log4j.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.logging.log4j</groupId>
+                  <artifactId>log4j-slf4j2-impl</artifactId>
+                  <version>${log4j.version}</version>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/log4j</outputDirectory>
               <stripVersion>true</stripVersion>
             </configuration>
           </execution>

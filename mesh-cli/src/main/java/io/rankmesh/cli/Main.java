@@ -26,6 +26,7 @@ import io.rankmesh.cli.world.RankCommand;
 import io.rankmesh.cli.world.WorldCommand;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.os.Platform;
+import io.rankmesh.internal.shell.LogProvider;
 import io.rankmesh.internal.shell.NativeText;
 import io.rankmesh.internal.view.Words;
 import java.util.LinkedHashMap;
@@ -100,6 +101,8 @@ public final class Main extends RootCommand {
     }
     if (args.length == 0 || !RUN_APPLICATIONS.contains(args[0])) {
       ApplicationLoader.install();
+    } else {
+      LogProvider.preferThatOfApplication();
     }
     Thread.currentThread().setUncaughtExceptionHandler(Main::onError);
     StandardStream.rememberSystemStreams();

@@ -271,6 +271,18 @@ class LauncherIT {
     }
   }
 
+  @Test
+  void letsTheUserKeepADriverWhoseHeapIsFull() throws Exception {
+    Sandbox sandbox = Sandbox.distribution(directory);
+    sandbox.archived();
+    String option = "-XX:-ExitOnOutOfMemoryError";
+
+    try (Program program = sandbox.run("run", "--no-prefix", "--driver-option", option, "app")) {
+      assertThat(program.awaitExit()).isZero();
+      assertThat(program.stdout().text()).contains(option + " -cp").doesNotContain("-XX:+ExitOn");
+    }
+  }
+
   private static String words(String options) {
     return options.strip().replaceAll(" +", " ");
   }

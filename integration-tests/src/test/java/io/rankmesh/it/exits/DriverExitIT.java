@@ -3,10 +3,15 @@ package io.rankmesh.it.exits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.it.deployment.ConsumerProject;
+import io.rankmesh.it.program.Distribution;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -72,10 +77,10 @@ class DriverExitIT {
   }
 
   @Test
-  void saysThatTheHeapHasRunOut() {
+  void exitsWhenAnyThreadFillsTheHeap() {
     try (Program run = run("leak", "--driver-option=-Xmx128m")) {
-      assertThat(run.awaitExit()).isNotZero();
-      assertThat(run.stderr().text()).contains("the heap of the driver has run out");
+      assertThat(run.awaitExit()).isEqualTo(3);
+      assertThat(run.stderr().text()).contains("OutOfMemoryError");
       run.awaitNoneLeft();
     }
   }
@@ -84,6 +89,33 @@ class DriverExitIT {
   void endsADriverWhoseShutdownHookHangs() {
     try (Program run = run("hang", "--time-limit=1s", "--grace=1s")) {
       assertThat(run.awaitExit()).isEqualTo(124);
+      assertThat(run.stderr().text()).contains("the driver at the time limit", "thread \"main\"");
+    }
+  }
+
+  @Test
+  void namesAThreadThatOutlivesMain() {
+    try (Program run = run("linger")) {
+      run.stderr().awaitLine("[lingering]");
+      run.closeInput();
+
+      assertThat(run.awaitExit()).isZero();
+    }
+  }
+
+  @Test
+  void losesNoOutputOnAJvmThatHidesItsShutdownHooks() {
+    String classPath = Distribution.directory().resolve("mesh.jar") + File.pathSeparator + classes;
+    String withoutLauncher = "exec \"$@\" io.rankmesh.cli.Main run --port=0 . exit";
+    List<String> java = new ArrayList<>(List.of("sh", "-c", withoutLauncher, "sh"));
+    java.add(Distribution.javaHome().resolve("bin/java").toString());
+    java.addAll(Distribution.timeouts());
+    java.addAll(List.of("-cp", classPath));
+
+    try (Program run = Program.start(classes, Map.of(), java)) {
+      assertThat(run.awaitExit()).isEqualTo(7);
+      assertThat(run.stdout().lines()).hasSize(1 + ExitingProgram.LINES);
+      assertThat(run.stderr().text()).contains("shutdown hooks");
     }
   }
 }

@@ -7,6 +7,7 @@ import io.rankmesh.WorldSpec;
 import io.rankmesh.compute.Compute;
 import java.util.LinkedList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 
 /** Lets a JVM proc print, and then ends without closing its mesh. */
@@ -22,6 +23,10 @@ public final class ExitingProgram {
     if (args[0].equals("hang")) {
       Runtime.getRuntime().addShutdownHook(new Thread(new Semaphore(0)::acquireUninterruptibly));
       Thread.currentThread().join();
+    }
+    if (args[0].equals("linger")) {
+      new Thread(new FutureTask<>(System.in::readAllBytes), "lingering").start();
+      return;
     }
     if (args[0].equals("compute")) {
       Compute.on(Mesh.connect().createWorld(WorldSpec.named("w")).join())
@@ -55,11 +60,16 @@ public final class ExitingProgram {
       case "exit" -> System.exit(7);
       case "halt" -> Runtime.getRuntime().halt(8);
       case "leak" -> {
-        while (true) {
-          LEAK.add(new long[1000]);
-        }
+        new Thread(ExitingProgram::leak).start();
+        Thread.currentThread().join();
       }
       default -> {}
+    }
+  }
+
+  private static void leak() {
+    while (true) {
+      LEAK.add(new long[1000]);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.rankmesh.it.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.it.RunningMesh;
 import io.rankmesh.it.deployment.ConsumerProject;
 import io.rankmesh.it.program.Program;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -48,9 +50,10 @@ class LoggingIT {
           library, Files.createDirectories(classes.resolve("org/slf4j")).resolve("Marker.class"));
     }
     jar = directory.resolve("app.jar").toString();
-    String[] arguments = {
-      "cfe", jar, LoggingProgram.class.getName(), "-C", classes.toString(), "."
-    };
+    jar("cfe", jar, LoggingProgram.class.getName(), "-C", classes.toString(), ".");
+  }
+
+  private static void jar(String... arguments) {
     assertThat(ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, arguments))
         .isZero();
   }
@@ -63,6 +66,39 @@ class LoggingIT {
       assertThat(withoutProgress(run))
           .containsExactlyInAnyOrder("<app> in driver", "<app> in local", "jvm[0] | <app> in jvm");
       assertThat(run.stderr().text()).containsOnlyOnce("instead of 1.7.36");
+    }
+  }
+
+  @Test
+  @DisplayName(
+      "an application's Log4j 2 takes the place of Logback, in the driver and in JVM procs")
+  void keepsAnotherProvider() throws IOException {
+    Path classes = directory.resolve("with-log4j");
+    ConsumerProject.copyPackage(LoggingProgram.class, classes);
+    Files.writeString(
+        classes.resolve("log4j2.xml"),
+        """
+        <Configuration>
+          <Appenders><Console name="out"><PatternLayout pattern="log4j: %m%n"/></Console></Appenders>
+          <Loggers>
+            <Root level="off"/>
+            <Logger name="app" level="error"><AppenderRef ref="out"/></Logger>
+          </Loggers>
+        </Configuration>
+        """);
+    String libraries =
+        PrivateDirectory.list(Path.of("target/log4j").toAbsolutePath(), "*.jar").stream()
+            .map(library -> library.toUri().toString())
+            .collect(Collectors.joining("\n  "));
+    Path manifest =
+        Files.writeString(directory.resolve("manifest"), "Class-Path: " + libraries + "\n");
+    jar("cfm", jar, manifest.toString(), "-C", classes.toString(), ".");
+
+    try (Program run = Program.mesh("run", "--port=0", jar, "jvm")) {
+      assertThat(run.awaitExit()).isZero();
+      assertThat(run.stdout().lines())
+          .containsExactly("log4j: in driver", "jvm[0] | log4j: in jvm");
+      assertThat(run.stderr().text()).doesNotContain("SLF4J");
     }
   }
 

@@ -15,20 +15,21 @@ public final class LastShutdownHook {
   /**
    * Registers the hook, which runs on the thread that ends the JVM. Call this only once.
    *
-   * @throws IllegalStateException if the JVM was started without the option that allows it
+   * @return false if this JDK lacks the mechanism, or was started without {@code
+   *     --add-exports=java.base/jdk.internal.access=ALL-UNNAMED}. The hook is then an ordinary one,
+   *     which runs at the same time as the others.
    */
-  public static void add(Runnable hook) {
+  public static boolean add(Runnable hook) {
     try {
       Object access =
           Class.forName(ACCESS + ".SharedSecrets").getMethod("getJavaLangAccess").invoke(null);
       Class.forName(ACCESS + ".JavaLangAccess")
           .getMethod("registerShutdownHook", int.class, boolean.class, Runnable.class)
           .invoke(access, SLOT, false, hook);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(
-          "this JVM can't wait for the shutdown hooks; start it with bin/mesh, or with --add-exports=java.base/%s=ALL-UNNAMED"
-              .formatted(ACCESS),
-          e);
+      return true;
+    } catch (ReflectiveOperationException | RuntimeException e) {
+      Runtime.getRuntime().addShutdownHook(new Thread(hook, "mesh-exit"));
+      return false;
     }
   }
 }

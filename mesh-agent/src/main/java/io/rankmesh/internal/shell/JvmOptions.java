@@ -14,19 +14,24 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The options that reach every JVM through its environment. {@code bin/mesh} applies the same rules
- * to the JVMs that it starts.
+ * The options that reach every JVM through its environment. {@code bin/mesh} has generated copies
+ * of the public constants, for the JVMs that it starts.
  */
 public final class JvmOptions {
-  private static final List<String> VARIABLES =
+  public static final List<String> VARIABLES =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
-  /** An option for a debugger, JMX, a recording or another agent. Parts of it may be quoted. */
+  /**
+   * The start of an option for a debugger, JMX, a recording or another agent, as a regular
+   * expression that both Java and {@code sed -E} accept.
+   */
+  public static final String AGENT_PREFIX =
+      "-(javaagent:|agentlib:|agentpath:|Xrun|Dcom\\.sun\\.management\\."
+          + "|XX:StartFlightRecording|XX:\\+ManagementServer)";
+
+  /** A whole option for an agent. Parts of it may be quoted. */
   private static final Pattern AGENT =
-      Pattern.compile(
-          "(?<!\\S)(?=[\"']?-(javaagent:|agentlib:|agentpath:|Xrun|Dcom\\.sun\\.management\\."
-              + "|XX:StartFlightRecording|XX:\\+ManagementServer))"
-              + "(\"[^\"]*\"|'[^']*'|[^\\s\"']+)+");
+      Pattern.compile("(?<!\\S)(?=[\"']?" + AGENT_PREFIX + ")(\"[^\"]*\"|'[^']*'|[^\\s\"']+)+");
 
   private static final Pattern FILE = Pattern.compile("(?<!\\S)(?:@|-XX:VMOptionsFile=)(\\S+)");
 

@@ -67,6 +67,13 @@ public enum StandardStream {
           }
 
           @Override
+          public void flush() throws IOException {
+            if (original.checkError()) { // flushes, and is the only sign of a failed write
+              throw new IOException("can't write to " + StandardStream.this);
+            }
+          }
+
+          @Override
           public void close() throws IOException {
             flush();
           }

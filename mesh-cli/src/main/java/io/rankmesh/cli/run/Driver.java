@@ -1,14 +1,17 @@
 package io.rankmesh.cli.run;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.rankmesh.Mesh;
+import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.cli.application.Application;
 import io.rankmesh.cli.output.StandardStream;
+import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.os.LastShutdownHook;
 import io.rankmesh.internal.os.Signals;
+import io.rankmesh.internal.stacks.ThreadStacks;
+import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.internal.time.RunningTime;
 import io.rankmesh.internal.view.Words;
 import io.rankmesh.topology.ProcId;
 import java.io.IOException;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +35,8 @@ import picocli.CommandLine.ExitCode;
  * hook holds the exit until the run has stopped the worlds and printed their output. Java does not
  * reveal the argument of {@code System.exit}, so the run takes it for 0. It halts the JVM if the
  * command needs another exit code, such as after its time limit.
+ *
+ * <p>All of that needs heap, so bin/mesh has the JVM exit at once when its heap runs out.
  */
 public final class Driver implements Workload {
   private static final int TERMINATED = StopRequest.TERMINATION.exitCode();
@@ -39,14 +45,11 @@ public final class Driver implements Workload {
   /** How long the exit waits for a mesh that has failed with the driver. */
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
 
-  private static final byte[] OUT_OF_MEMORY =
-      ("mesh run: the heap of the driver has run out; raise it, for example with"
-              + " --driver-option=-Xmx8g\n")
-          .getBytes(UTF_8);
+  /** How long the exit waits for the nodes to terminate, after the worlds have stopped. */
+  private static final Duration CLOSING = Duration.ofSeconds(3);
 
-  /** The messages of an OutOfMemoryError that concern the heap. */
-  private static final List<String> HEAP_ERRORS =
-      List.of("Java heap space", "GC overhead limit exceeded");
+  /** How long a thread may outlive the main method before the command names it. */
+  private static final Duration AFTER_MAIN = Duration.ofSeconds(5);
 
   /** The driver whose main method is due, once its command has returned. */
   private static Optional<Driver> pending = Optional.empty();
@@ -66,7 +69,6 @@ public final class Driver implements Workload {
   private volatile int code = ExitCode.OK;
 
   private volatile boolean isExiting;
-  private volatile boolean isOutOfMemory;
 
   /**
    * @param name the command, such as {@code mesh run}
@@ -87,7 +89,9 @@ public final class Driver implements Workload {
   /** Starts the run in the background, and leaves the application to {@link #callMainIfDue}. */
   void runWith(Callable<Integer> run) throws IOException {
     application.requireOnClassPath();
-    LastShutdownHook.add(this::onExit);
+    if (!LastShutdownHook.add(this::onExit)) {
+      messages.say("warning: on this JVM, the worlds may stop before your shutdown hooks end");
+    }
     Mesh.connectThrough(
         attach -> {
           exitWithoutMesh.complete(Optional.empty());
@@ -121,35 +125,27 @@ public final class Driver implements Workload {
         return; // the stop of the worlds has failed a call, which a plain JVM would just abandon
       }
       code = code == ExitCode.OK ? ExitCode.SOFTWARE : code; // unless a signal is ending the JVM
-      if (isHeapFull(e) || isHeapFull(e.getCause())) {
-        onOutOfMemory();
-      }
       throw e;
+    } finally {
+      List<Thread> left = ThreadStacks.nonDaemonThreads();
+      AwakeClock.after(AFTER_MAIN).thenRun(() -> nameLiving(left));
     }
   }
 
-  private static boolean isHeapFull(@Nullable Throwable error) {
-    return error instanceof OutOfMemoryError
-        && HEAP_ERRORS.contains(String.valueOf(error.getMessage()));
-  }
-
-  /** Tells the user without allocating, because the heap may still be full. */
-  private void onOutOfMemory() {
-    if (!isOutOfMemory) {
-      isOutOfMemory = true;
-      System.err.write(OUT_OF_MEMORY, 0, OUT_OF_MEMORY.length);
+  private void nameLiving(List<Thread> threads) {
+    List<String> names = threads.stream().filter(Thread::isAlive).map(Thread::getName).toList();
+    if (!names.isEmpty() && !isExiting) {
+      messages.say("main has ended; waiting for these non-daemon threads to end too: " + names);
     }
   }
 
   private int codeOf(Callable<Integer> run) {
     try {
       return run.call();
-    } catch (OutOfMemoryError e) {
-      onOutOfMemory();
     } catch (Exception | Error e) {
       System.err.println(name + ": " + Words.printable(Throwables.message(e)));
-      if (mesh.completeExceptionally(
-          e)) { // the mesh has not started, so the application's hooks may still run
+      // If the mesh has not started, the application's hooks may still run.
+      if (mesh.completeExceptionally(e)) {
         finished.countDown();
         System.exit(ExitCode.SOFTWARE);
       }
@@ -170,15 +166,12 @@ public final class Driver implements Workload {
     isExiting = true;
     Thread.interrupted(); // the application's interrupt must not cut the output short
     try {
-      boolean hasMeshFailed = isOutOfMemory || isInsideMesh();
       end(code);
-      if (!hasMeshFailed) {
+      if (!isInsideMesh()) {
         finished.await();
       } else if (!finished.await(AFTER_FAILURE.toNanos(), TimeUnit.NANOSECONDS)) {
         System.err.println(name + ": exiting before all ranks have been stopped in order");
       }
-    } catch (OutOfMemoryError e) {
-      onOutOfMemory();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -209,6 +202,11 @@ public final class Driver implements Workload {
   public CompletableFuture<Optional<Integer>> launch() {
     launched.complete(null);
     return exitWithoutMesh;
+  }
+
+  @Override
+  public CompletableFuture<?> whenBegun() {
+    return launched;
   }
 
   @Override
@@ -245,6 +243,32 @@ public final class Driver implements Workload {
     } else {
       code = TERMINATED;
       new Thread(() -> System.exit(TERMINATED), "SIGTERM handler").start();
+    }
+  }
+
+  @Override
+  public CompletableFuture<Boolean> isOverdue(@Nullable Mesh ofCommand, JobWorlds worlds) {
+    return RunningTime.after(worlds.gracePeriod()).thenApply(over -> true);
+  }
+
+  @Override
+  public void reportStacks() {
+    messages.say("the driver at the time limit:\n" + ThreadStacks.ofNonDaemonThreads());
+  }
+
+  @Override
+  public Optional<String> failureOfWorlds(int exitCode) {
+    return Optional.of("its driver " + ProcExit.Outcome.of(exitCode));
+  }
+
+  /** Limits the wait, because an actor of a local proc may be blocked in System.exit. */
+  @Override
+  public void closeMesh(RunMesh where) {
+    var closed = CompletableFuture.runAsync(where::close, Background.OWN_THREAD);
+    try {
+      Background.completeOnTimeout(closed, null, CLOSING).join();
+    } catch (CompletionException e) {
+      messages.say(Throwables.message(e));
     }
   }
 

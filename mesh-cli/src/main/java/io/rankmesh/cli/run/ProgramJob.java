@@ -13,10 +13,12 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.cli.client.SlowRanks;
 import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.io.File;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,6 +29,9 @@ final class ProgramJob implements Workload {
   /** Limits a derived world name, because it becomes part of file names and output prefixes. */
   private static final int MAX_NAME_LENGTH = 64;
 
+  /** How long a control plane that responds may take to receive and store a stop. */
+  private static final Duration STOP_STORED = Duration.ofSeconds(3);
+
   private final WorldSpec spec;
 
   /** Selects this job's world by its label, because a later world may reuse the name. */
@@ -36,6 +41,7 @@ final class ProgramJob implements Workload {
   private final Messages messages;
   private final RankFailures failures;
   private final CompletableFuture<EventSubscription> events = new CompletableFuture<>();
+  private final CompletableFuture<Void> begun = new CompletableFuture<>();
   private final CompletableFuture<Done> accepted = new CompletableFuture<>();
   private final AtomicBoolean hasWarned = new AtomicBoolean();
   private boolean isTerminated;
@@ -70,7 +76,13 @@ final class ProgramJob implements Workload {
   }
 
   @Override
+  public CompletableFuture<?> whenBegun() {
+    return begun;
+  }
+
+  @Override
   public CompletableFuture<Integer> start(Mesh mesh, RunMesh where) {
+    begun.complete(null);
     if (isTerminated) {
       return CompletableFuture.completedFuture(StopRequest.TERMINATION.exitCode());
     }
@@ -143,6 +155,18 @@ final class ProgramJob implements Workload {
         .thenApply(ShutdownReport::exited)
         .exceptionally(failure -> List.of()) // the run tries again, and reports a failure
         .thenAccept(failures::onTerminated);
+  }
+
+  /**
+   * The hosts enforce the grace period, unless the control plane has not stored the stop by its
+   * end. The time counts from the control plane's first reply, so a takeover does not shorten it.
+   */
+  @Override
+  public CompletableFuture<Boolean> isOverdue(@Nullable Mesh mesh, JobWorlds worlds) {
+    return worlds
+        .isRunning(requireNonNull(mesh))
+        .thenCompose(before -> AwakeClock.after(worlds.gracePeriod().plus(STOP_STORED)))
+        .thenCompose(over -> worlds.isRunning(mesh));
   }
 
   /**

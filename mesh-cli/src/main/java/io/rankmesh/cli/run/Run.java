@@ -6,7 +6,6 @@ import akka.Done;
 import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
 import io.rankmesh.OutputSubscription;
-import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.cli.client.Await;
@@ -17,7 +16,7 @@ import io.rankmesh.http.MeshHttp;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.os.Signals;
-import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.internal.time.RunningTime;
 import io.rankmesh.internal.view.Words;
 import java.io.IOException;
 import java.time.Duration;
@@ -45,14 +44,14 @@ final class Run {
   /** How long a run that must exit waits for the exits and the output of killed ranks. */
   private static final Duration AFTER_KILL = Duration.ofSeconds(5);
 
-  /** How long a control plane that responds may take to receive and store a stop. */
-  private static final Duration STOP_STORED = Duration.ofSeconds(3);
-
   /**
    * Two SIGINTs within this time count as one, because the {@code timeout} command signals both a
    * process and its group.
    */
   private static final Duration DUPLICATE_SIGNAL = Duration.ofMillis(100);
+
+  /** How long the stacks may delay the stop at the time limit, as they do if the heap is short. */
+  private static final Duration STACKS_TIMEOUT = Duration.ofSeconds(15);
 
   /** How long Ctrl-Z waits for the hosts. */
   private static final Duration SUSPEND_TIMEOUT = Duration.ofSeconds(2);
@@ -60,13 +59,7 @@ final class Run {
   /** How long a run that ends early waits for stderr to accept its last messages. */
   private static final Duration LAST_MESSAGES = Duration.ofSeconds(1);
 
-  /**
-   * How long the exit of a driver waits for the nodes to terminate, after its worlds have stopped.
-   */
-  private static final Duration CLOSING = Duration.ofSeconds(3);
-
   private final Workload job;
-  private final boolean hasDriver;
   private final JobWorlds worlds;
   private final OutputPrinter printer;
   private final Messages messages;
@@ -89,7 +82,6 @@ final class Run {
 
   Run(Workload job, JobWorlds worlds, OutputPrinter printer) {
     this.job = job;
-    this.hasDriver = job instanceof Driver;
     this.worlds = worlds;
     this.printer = printer;
     this.messages = Messages.of(printer);
@@ -101,14 +93,14 @@ final class Run {
     List<Runnable> restoreSignals = handleSignals();
     try (job) {
       CompletableFuture<Optional<Integer>> launch = job.launch();
-      timeLimit.filter(any -> hasDriver).ifPresent(limit -> after(limit, this::onTimeLimit));
+      timeLimit.ifPresent(limit -> job.whenBegun().thenRun(() -> after(limit, this::onTimeLimit)));
       launch.thenRunAsync(() -> {}, tasks::add); // wakes the loop
       while (!launch.isDone()) {
         tasks.take().run();
       }
       jobExitCode = launch.join();
       if (jobExitCode.isEmpty()) {
-        runOn(meshes.get(), timeLimit.filter(any -> !hasDriver));
+        runOn(meshes.get());
       }
     } finally {
       printLastMessages();
@@ -121,8 +113,7 @@ final class Run {
     return code;
   }
 
-  private void runOn(RunMesh where, Optional<Duration> timeLimit)
-      throws IOException, InterruptedException {
+  private void runOn(RunMesh where) throws IOException, InterruptedException {
     try {
       mesh = where.open();
       Optional<MeshHttp> http =
@@ -131,28 +122,13 @@ final class Run {
       try (OutputSubscription output =
           Await.value(mesh.admin().receiveOutput(worlds.id(), this::onOutput))) {
         meshEnd = warnings.whenTerminated();
-        supervise(where, output, timeLimit);
+        supervise(where, output);
       } finally {
         warnings.close();
         http.ifPresent(MeshHttp::close);
       }
     } finally {
-      close(where);
-    }
-  }
-
-  /** Limits the wait for a driver's mesh, one of whose actors may be blocked in System.exit. */
-  private void close(RunMesh where) {
-    if (hasDriver) {
-      Background.completeOnTimeout(onNewThread(where::close), null, CLOSING)
-          .exceptionally(
-              failure -> {
-                sayOnce("", failure);
-                return null;
-              })
-          .join();
-    } else {
-      where.close();
+      job.closeMesh(where);
     }
   }
 
@@ -164,23 +140,14 @@ final class Run {
     Background.completeOnTimeout(closePrinter(), null, LAST_MESSAGES).join();
   }
 
-  private void supervise(RunMesh where, OutputSubscription output, Optional<Duration> timeLimit)
-      throws InterruptedException {
+  private void supervise(RunMesh where, OutputSubscription output) throws InterruptedException {
     while (!tasks.isEmpty()) { // signals that have arrived during the start of the mesh
       tasks.take().run();
     }
     job.start(mesh(), where)
         .whenCompleteAsync((code, failure) -> onJobExit(code, failure, output), tasks::add);
     printer.whenFailed().thenRunAsync(() -> stop(StopRequest.OUTPUT_FAILURE), tasks::add);
-    output
-        .whenTerminated()
-        .exceptionallyAsync(
-            failure -> {
-              onOutputLost(failure);
-              return Done.getInstance();
-            },
-            tasks::add);
-    timeLimit.ifPresent(limit -> after(limit, this::onTimeLimit));
+    output.whenTerminated().whenCompleteAsync((done, error) -> checkOutput(error), tasks::add);
     while (!isOver) {
       tasks.take().run();
     }
@@ -221,13 +188,18 @@ final class Run {
   }
 
   private void onTimeLimit() {
+    if (stopRequest.isPresent() || jobExitCode.isPresent()) {
+      return;
+    }
+    job.reportStacks();
     if (mesh == null) {
       stop(StopRequest.TIME_LIMIT);
-    } else if (stopRequest.isEmpty() && jobExitCode.isEmpty()) {
+    } else {
       CompletableFuture<Done> stacks =
           worlds.stacks(mesh(), text -> messages.say("the ranks at the time limit:\n" + text));
       orSay("can't read the stacks", stacks)
           .thenRunAsync(() -> stop(StopRequest.TIME_LIMIT), tasks::add);
+      after(STACKS_TIMEOUT, () -> stop(StopRequest.TIME_LIMIT));
     }
   }
 
@@ -241,41 +213,21 @@ final class Run {
       request.reason().ifPresent(reason -> messages.say(reason + stopping + hint));
       job.terminate(mesh);
       String overdue = "the grace period of " + grace + " is over (see --grace)";
-      if (hasDriver) {
-        after(worlds.gracePeriod(), () -> kill(overdue));
-      } else {
-        killUnlessStopping(overdue);
-      }
+      job.isOverdue(mesh, worlds)
+          .whenCompleteAsync(
+              (isOverdue, failure) -> {
+                if (failure != null) {
+                  sayOnce("can't check that the job is stopping: ", failure);
+                } else if (isOverdue) {
+                  kill(overdue);
+                }
+              },
+              tasks::add);
     }
     if (request.isSignal() && !isSignaled) {
       isSignaled = true;
       after(worlds.gracePeriod().plus(AFTER_KILL), this::abandon);
     }
-  }
-
-  /**
-   * Kills the job if the control plane has not stored its stop by the end of the grace period,
-   * because the hosts then can't enforce that period. The time counts from the control plane's
-   * first reply, so a takeover does not shorten it.
-   */
-  private void killUnlessStopping(String reason) {
-    worlds
-        .isRunning(mesh())
-        .thenCompose(before -> AwakeClock.after(worlds.gracePeriod().plus(STOP_STORED)))
-        .thenCompose(over -> worlds.isRunning(mesh()))
-        .thenAcceptAsync(
-            isRunning -> {
-              if (isRunning) {
-                kill(reason);
-              }
-            },
-            tasks::add)
-        .exceptionallyAsync(
-            failure -> {
-              sayOnce("can't check that the job is stopping: ", failure);
-              return null;
-            },
-            tasks::add);
   }
 
   private void kill(String reason) {
@@ -349,20 +301,16 @@ final class Run {
       sayOnce("", failure);
     }
     jobExitCode = Optional.of(failure == null ? code : ExitCode.SOFTWARE);
-    Optional<String> ofDriver =
+    Optional<String> cause =
         jobExitCode
-            .filter(status -> status != ExitCode.OK && hasDriver && stopRequest.isEmpty())
-            .map(status -> "its driver " + ProcExit.Outcome.of(status));
-    CompletableFuture<?> stopped =
-        worlds
-            .stop(mesh())
-            .thenCompose(
-                done ->
-                    ofDriver
-                        .map(
-                            cause ->
-                                worlds.markFailed(mesh(), cause).exceptionally(unrecorded -> null))
-                        .orElse(CompletableFuture.completedFuture(null)));
+            .filter(status -> status != ExitCode.OK && stopRequest.isEmpty())
+            .flatMap(job::failureOfWorlds);
+    CompletableFuture<?> stopped = worlds.stop(mesh());
+    if (cause.isPresent()) {
+      stopped =
+          stopped.thenCompose(
+              done -> worlds.markFailed(mesh(), cause.get()).exceptionally(unrecorded -> null));
+    }
     CompletableFuture.anyOf(stopped, meshEnd)
         .whenCompleteAsync((done, error) -> onStopped(error, output), tasks::add);
   }
@@ -377,8 +325,9 @@ final class Run {
     output.drain().whenCompleteAsync((drained, error) -> onDrained(error), tasks::add);
   }
 
-  private void onOutputLost(Throwable failure) {
-    if (!isOutputMissing) {
+  /** Stops the job if a step of receiving or printing its output has failed. */
+  private void checkOutput(@Nullable Throwable failure) {
+    if (failure != null && !isOutputMissing) {
       isOutputMissing = true;
       sayOnce("output may be missing: ", failure);
       stop(StopRequest.OUTPUT_FAILURE);
@@ -386,16 +335,12 @@ final class Run {
   }
 
   private void onDrained(Throwable failure) {
-    if (failure != null) {
-      onOutputLost(failure);
-    }
+    checkOutput(failure);
     closePrinter().whenCompleteAsync((closed, error) -> onPrinted(error), tasks::add);
   }
 
   private void onPrinted(Throwable failure) {
-    if (failure != null) {
-      onOutputLost(failure);
-    }
+    checkOutput(failure);
     isOver = true;
   }
 
@@ -404,11 +349,7 @@ final class Run {
    * output.
    */
   private CompletableFuture<Void> closePrinter() {
-    return onNewThread(printer::close);
-  }
-
-  private static CompletableFuture<Void> onNewThread(Runnable task) {
-    return CompletableFuture.runAsync(task, Background.OWN_THREAD);
+    return CompletableFuture.runAsync(printer::close, Background.OWN_THREAD);
   }
 
   private int exitCode() {
@@ -445,6 +386,6 @@ final class Run {
   }
 
   private void after(Duration delay, Runnable task) {
-    AwakeClock.after(delay).thenRunAsync(task, tasks::add);
+    RunningTime.after(delay).thenRunAsync(task, tasks::add);
   }
 }

@@ -53,6 +53,7 @@ import picocli.CommandLine.Spec;
       "0:APP exited with 0, or PROGRAM exited with 0 on every rank.",
       "1:The program could not run, the mesh was lost, or output was lost.",
       "2:The command line is invalid.",
+      "3:The heap of APP has run out.",
       "124:The time limit was reached.",
       "N:The exit code of APP, or of the rank that failed first (128 + n for signal n)."
     },
@@ -144,7 +145,7 @@ public final class RunCommand implements Callable<Integer> {
       names = "--time-limit",
       paramLabel = "TIME",
       description =
-          "Print the stacks of the ranks and stop the job after this time, such as 90m or 3d.",
+          "Print the stacks of the ranks and of APP, and stop the job after this time, such as 90m or 3d.",
       converter = Arguments.LongDuration.class)
   private Optional<Duration> timeLimit = Optional.empty();
 

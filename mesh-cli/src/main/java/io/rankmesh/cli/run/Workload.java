@@ -17,6 +17,9 @@ sealed interface Workload extends AutoCloseable permits ProgramJob, Driver {
     return CompletableFuture.completedFuture(Optional.empty());
   }
 
+  /** Completes when the time limit starts to count. */
+  CompletableFuture<?> whenBegun();
+
   /**
    * Starts the rest of the job, and returns its exit code. Fails if the job can't run.
    *
@@ -33,11 +36,26 @@ sealed interface Workload extends AutoCloseable permits ProgramJob, Driver {
   /** Asks the job to exit, as SIGTERM does. */
   void terminate(@Nullable Mesh mesh);
 
+  /** After {@link #terminate}, waits out the grace period, and tells whether to kill the job. */
+  CompletableFuture<Boolean> isOverdue(@Nullable Mesh mesh, JobWorlds worlds);
+
+  /** Prints the stacks of the part of the job that is not a rank, at the time limit. */
+  default void reportStacks() {}
+
+  /** Returns why the worlds count as failed after this exit code, unless their ranks show it. */
+  default Optional<String> failureOfWorlds(int exitCode) {
+    return Optional.empty();
+  }
+
   /** Returns whether the job fails if output of this rank is missing. Call it after the exit. */
   boolean needsOutputOf(ProcId rank);
 
   /** Gives up the part of the job that is not a rank, when the ranks are killed. */
   default void kill() {}
+
+  default void closeMesh(RunMesh where) {
+    where.close();
+  }
 
   @Override
   void close();

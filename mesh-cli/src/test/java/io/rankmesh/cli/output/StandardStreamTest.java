@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class StandardStreamTest {
   @Test
@@ -28,5 +31,18 @@ class StandardStreamTest {
     descriptor.println("of a rank");
 
     assertThat(writes).containsExactly("saved\n", "of a rank\n");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void reportsAFullDisk() throws IOException {
+    try (PrintStream full = new PrintStream("/dev/full", UTF_8)) {
+      PrintStream ofDriver = StandardStream.STDOUT.unclosable(full);
+      assertThat(ofDriver.checkError()).isFalse();
+
+      ofDriver.print("the result");
+
+      assertThat(ofDriver.checkError()).isTrue();
+    }
   }
 }

@@ -14,6 +14,7 @@ import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
+import io.rankmesh.internal.shell.LogProvider;
 import io.rankmesh.internal.subprocess.ParentWatch;
 import io.rankmesh.internal.subprocess.environment.ProcConfig;
 import io.rankmesh.internal.subprocess.environment.ProcEnvironment;
@@ -66,6 +67,7 @@ public final class ProcMain {
    * ProcEnvironment}. They are also system properties.
    */
   public static void main(String[] args) {
+    LogProvider.preferThatOfApplication();
     AtomicReference<Runnable> sendHeartbeat = new AtomicReference<>(() -> {});
     ParentWatch.listen(
         new FileInputStream(FileDescriptor.in),
