@@ -11,6 +11,7 @@ import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -82,23 +83,27 @@ class ResumedJobIT {
             watchful.start(
                 "run", "--seed", mesh.seed(), main, classes.toString(), checkpoints.toString())) {
       run.stdout().awaitLine("waiting for 1");
-      suspendBeyondTheTimeout(mesh.host());
+      mesh.host().send(Signal.STOP);
+      run.stderr().awaitLine("does not respond");
+      letPass(HoldingProgram.TIMEOUT);
+      mesh.host().send(Signal.CONT);
       run.stderr().awaitLine("no longer waiting for silent hosts");
+      letPass(Duration.ofSeconds(2)); // a timer that had not paused would now end the job
       Files.createFile(checkpoints.resolve("1"));
 
       run.stdout().awaitLine("waiting for 2");
-      suspendBeyondTheTimeout(mesh.system());
+      mesh.system().send(Signal.STOP);
+      letPass(HoldingProgram.TIMEOUT.plusSeconds(1));
+      mesh.system().send(Signal.CONT);
       Files.createFile(checkpoints.resolve("2"));
 
       assertThat(run.awaitExit()).as("%s", run).isZero();
     }
   }
 
-  private static void suspendBeyondTheTimeout(Program node) {
-    node.send(Signal.STOP);
-    long end = System.nanoTime() + HoldingProgram.TIMEOUT.plusSeconds(1).toNanos();
-    Waiting.until("the checkpoint timeout", () -> System.nanoTime() - end > 0);
-    node.send(Signal.CONT);
+  private static void letPass(Duration time) {
+    long start = System.nanoTime();
+    Waiting.until("the end of " + time, () -> System.nanoTime() - start > time.toNanos());
   }
 
   @Test
