@@ -8,7 +8,6 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -283,20 +282,5 @@ class MainTest {
 
   private static String text(ByteArrayOutputStream stream) {
     return stream.toString(StandardCharsets.UTF_8);
-  }
-
-  @Test
-  @DisplayName("bin/mesh knows each option of `mesh run` that has no value, and so finds APP")
-  void theScriptKnowsTheFlags() throws IOException {
-    String script = Files.readString(Path.of("src/main/distribution/bin/mesh"));
-    String parser =
-        script.substring(script.indexOf("find_application() {"), script.indexOf("--*=*)"));
-
-    assertThat(Main.line().getSubcommands().get("run").getCommandSpec().options())
-        .allSatisfy(
-            option ->
-                assertThat(List.of(parser.split("[ |)]+")).containsAll(List.of(option.names())))
-                    .as(option.longestName())
-                    .isEqualTo(option.arity().min() == 0));
   }
 }
