@@ -369,11 +369,8 @@ public final class Job {
     if (isCurrent(deadline) && members.isPresent()) {
       Duration patience = world.settings().inspectTimeout().multipliedBy(PATIENCE);
       var ask = members.get().ask(Status.class, JobMember.GetStatus::new).withTimeout(patience);
-      world
-          .pingHosts(ranks.slice(), patience)
-          .thenCompose(done -> ask.gather())
-          .handle((answers, silence) -> new Examined(deadline, Optional.ofNullable(answers)))
-          .thenAccept(self::tell);
+      Futures.attempt(world.pingHosts(ranks.slice(), patience).thenCompose(done -> ask.gather()))
+          .thenAccept(answers -> self.tell(new Examined(deadline, answers)));
     }
     return Behaviors.same();
   }
