@@ -394,6 +394,23 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
         </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.12.0</version>
+          <configuration>
+            <doclint>all,-missing</doclint>
+            <failOnWarnings>true</failOnWarnings>
+            <!-- Uses the class path, because the jars of Akka are no valid modules. -->
+            <legacyMode>true</legacyMode>
+            <!-- The pages of uses would show what is @hidden. -->
+            <use>false</use>
+            <excludePackageNames>io.rankmesh.internal.*</excludePackageNames>
+            <!-- These links would be derived from the project's URL, where no Javadoc is. -->
+            <detectOfflineLinks>false</detectOfflineLinks>
+            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+          </configuration>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -516,17 +533,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.12.0</version>
-            <configuration>
-              <doclint>all,-missing</doclint>
-              <failOnWarnings>true</failOnWarnings>
-              <!-- Uses the class path, because the jars of Akka are no valid modules. -->
-              <legacyMode>true</legacyMode>
-              <excludePackageNames>io.rankmesh.internal.*</excludePackageNames>
-              <!-- These links would be derived from the project's URL, where no Javadoc is. -->
-              <detectOfflineLinks>false</detectOfflineLinks>
-              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
-            </configuration>
             <executions>
               <execution>
                 <goals>
@@ -545,6 +551,52 @@
                 <goals>
                   <goal>sign</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Gives scripts/site the Javadoc of all libraries, and Mermaid for its diagrams. -->
+      <id>site</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <outputDirectory>${project.build.directory}/site-assets</outputDirectory>
+              <doctitle>Rankmesh ${project.version}</doctitle>
+              <header><![CDATA[<a href="{@docRoot}/../index.html">Rankmesh documentation</a>]]></header>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>mermaid</id>
+                <inherited>false</inherited>
+                <phase>generate-resources</phase>
+                <goals>
+                  <goal>unpack</goal>
+                </goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.webjars.npm</groupId>
+                      <artifactId>mermaid</artifactId>
+                      <version>11.6.0</version>
+                      <overWrite>true</overWrite>
+                      <includes>**/dist/mermaid.min.js</includes>
+                      <fileMappers>
+                        <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
+                      </fileMappers>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.build.directory}/site-assets</outputDirectory>
+                </configuration>
               </execution>
             </executions>
           </plugin>
@@ -697,8 +749,9 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- ArrayRecordComponent: messages carry bytes and numbers in arrays, to avoid copies.
                      EnumOrdinal: the binary formats write a constant as its ordinal.
-                     FutureReturnValueIgnored: nothing may block, so chains of futures end in a callback. -->
-                <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:AnnotatedPackages=io.rankmesh -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine</arg>
+                     FutureReturnValueIgnored: nothing may block, so chains of futures end in a callback.
+                     InvalidBlockTag: it rejects @hidden on methods, which Javadoc allows; doclint checks tags. -->
+                <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:InvalidBlockTag:OFF -XepOpt:NullAway:AnnotatedPackages=io.rankmesh -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

@@ -231,6 +231,7 @@
                 <descriptor>src/main/assembly/distribution.xml</descriptor>
               </descriptors>
               <finalName>mesh-${project.version}</finalName>
+              <tarLongFileMode>posix</tarLongFileMode>
               <appendAssemblyId>false</appendAssemblyId>
             </configuration>
           </execution>

@@ -29,9 +29,10 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- Only for Lockstep, so it is needed only in the tests of an application. -->
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-actor-testkit-typed_${scala.binary.version}</artifactId>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>

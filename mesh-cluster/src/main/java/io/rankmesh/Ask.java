@@ -130,20 +130,16 @@ public final class Ask<R> {
    *     ActorMesh#at}
    */
   public CompletableFuture<R> one() {
-    if (requireOneShard().size() != 1) {
+    if (mesh.size() != 1 && mesh.layout.shards().size() != 1) {
+      throw new IllegalStateException(
+          mesh + " has " + mesh.size() + " members: choose one with at(rank) or forKey(key)");
+    }
+    if (size() != 1) {
       throw new IllegalStateException(
           "%s has %s replicas: use asReplicaRead() to read from one, or barrier() to wait for all"
               .formatted(mesh, mesh.size()));
     }
     return values(values -> values.get(0));
-  }
-
-  Ask<R> requireOneShard() {
-    if (mesh.size() != 1 && mesh.layout.shards().size() != 1) {
-      throw new IllegalStateException(
-          mesh + " has " + mesh.size() + " members: choose one with at(rank) or forKey(key)");
-    }
-    return this;
   }
 
   /** Returns the number of replies in the result. */
@@ -152,16 +148,16 @@ public final class Ask<R> {
   }
 
   /** Sends the request for an element of a stream. Its result fails unless every member replies. */
-  <T> StreamWindow.Sent<T> sendAsElement(Function<ValueMesh<R>, T> result) {
+  StreamWindow.Sent<ValueMesh<R>> sendAsElement() {
     AtomicLong sizeBytes = new AtomicLong();
-    CompletableFuture<T> replies =
+    CompletableFuture<ValueMesh<R>> replies =
         new Ask<>(
                 mesh,
                 new AskMessages.Measured<>(messages, sizeBytes::set),
                 timeout,
                 idleTimeout,
                 isReplicaRead)
-            .values(result);
+            .values(values -> values);
     return new StreamWindow.Sent<>(sizeBytes.get(), replies);
   }
 

@@ -1,8 +1,8 @@
 package io.rankmesh;
 
 import io.rankmesh.actor.FailureCause;
+import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.RankFailure;
-import io.rankmesh.admin.RankFailure.FailureGroup;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.ValueMesh;
 import java.util.ArrayList;

@@ -112,7 +112,11 @@ public final class Mesh implements Extension, AutoCloseable {
     return ProgramMesh.connect(ConfigFactory.defaultApplication());
   }
 
-  /** Provides the mesh that {@link #connect} returns, in the JVM of {@code mesh run}. */
+  /**
+   * Provides the mesh that {@link #connect} returns, in the JVM of {@code mesh run}.
+   *
+   * @hidden
+   */
   @InternalApi
   public interface Provider {
     /**
@@ -123,20 +127,32 @@ public final class Mesh implements Extension, AutoCloseable {
     Mesh connect(java.util.function.Function<Config, Mesh> attach);
   }
 
-  /** Makes {@link #connect} use a provider. */
+  /**
+   * Makes {@link #connect} use a provider.
+   *
+   * @hidden
+   */
   @InternalApi
   public static void connectThrough(Provider provider) {
     ProgramMesh.use(provider);
   }
 
-  /** Lets the test kit use a control plane of its own, through an internal client. */
+  /**
+   * Lets the test kit use a control plane of its own, through an internal client.
+   *
+   * @hidden
+   */
   @InternalApi
   public static Mesh wrap(Object controlPlaneClient) {
     ControlPlaneClient client = (ControlPlaneClient) controlPlaneClient;
     return new Mesh(client, client.pending(), () -> {});
   }
 
-  /** Returns the same mesh, with an action to run when it is closed and its links are drained. */
+  /**
+   * Returns the same mesh, with an action to run when it is closed and its links are drained.
+   *
+   * @hidden
+   */
   @InternalApi
   public Mesh onClose(Runnable action) {
     UnfinishedWork work = UnfinishedWork.get(system());
@@ -204,8 +220,16 @@ public final class Mesh implements Extension, AutoCloseable {
   }
 
   /**
-   * Attaches to the nodes that {@link #discover} finds, and fails as that method and {@link
-   * #attach(ActorSystem, List)} do. The client looks the source up again while no node responds.
+   * Attaches like {@link #attach(ActorSystem, List)}, to the nodes that a source of addresses
+   * lists. The client looks the source up again while no node responds.
+   *
+   * @param source {@code dns:NAME} for the addresses of a DNS name, {@code config:NAME} for a
+   *     service under {@code akka.discovery.config.services}, or {@code kubernetes:SELECTOR} for
+   *     the pods that match a label selector, which needs {@code akka-discovery-kubernetes-api} on
+   *     the class path. Append {@code :PORT} if the source lists no ports and the port is not
+   *     25520.
+   * @return also fails with {@link MeshException} if the source lists no node or does not reply,
+   *     and with IllegalArgumentException if it is malformed
    */
   public static CompletableFuture<Mesh> attach(ActorSystem<?> system, String source) {
     return Callbacks.forCaller(
@@ -229,10 +253,12 @@ public final class Mesh implements Extension, AutoCloseable {
   /**
    * Looks up the addresses of the control plane nodes of a mesh.
    *
-   * @param source where they are listed, as for {@link NodeConfig#withDiscovery}
+   * @param source where they are listed, as for {@link #attach(ActorSystem, String)}
    * @return at least one address; fails with {@link MeshException} if there are none or the source
    *     does not reply, and with IllegalArgumentException if the source is malformed
+   * @hidden
    */
+  @InternalApi
   public static CompletableFuture<List<String>> discover(ActorSystem<?> system, String source) {
     try {
       return Callbacks.forCaller(AddressSource.parse(source).addresses(system));
@@ -452,7 +478,7 @@ public final class Mesh implements Extension, AutoCloseable {
         worlds.isEmpty() ? List.of(WorldId.SYSTEM) : worlds, Labels.none(), Labels.none());
   }
 
-  /** Returns the operational API: inspection, output, restarts, drains and shutdown. */
+  /** Returns the operational API: output, restarts, drains and shutdown. */
   public MeshAdmin admin() {
     return new MeshAdmin(client);
   }
@@ -468,8 +494,8 @@ public final class Mesh implements Extension, AutoCloseable {
 
   /**
    * Completes when this node can do its part in the mesh: a host can then take ranks, and a control
-   * plane node has the mesh's state. While a member is unreachable, a host gets there before Akka
-   * reports it as up. Completes at once outside a cluster.
+   * plane node has the mesh's state. While a cluster member is unreachable, this can complete on a
+   * host that Akka reports only as weakly up. Completes at once outside a cluster.
    */
   public CompletableFuture<Done> whenUp() {
     return Callbacks.forCaller(

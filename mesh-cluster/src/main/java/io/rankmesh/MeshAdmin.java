@@ -2,20 +2,15 @@ package io.rankmesh;
 
 import akka.Done;
 import akka.actor.typed.ActorSystem;
+import akka.annotation.InternalApi;
 import akka.cluster.Cluster;
 import io.rankmesh.admin.FinishedWorld;
-import io.rankmesh.admin.Inspection;
-import io.rankmesh.admin.MeshCommands;
-import io.rankmesh.admin.MeshLinks;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldTimeline;
-import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.internal.client.Attachment;
 import io.rankmesh.internal.client.BackupRequest;
 import io.rankmesh.internal.client.ClientSettings;
@@ -25,15 +20,21 @@ import io.rankmesh.internal.client.Rollouts;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.diagnosis.HostLookup;
 import io.rankmesh.internal.diagnosis.Inspector;
+import io.rankmesh.internal.diagnostics.Inspection;
+import io.rankmesh.internal.diagnostics.MeshLinks;
+import io.rankmesh.internal.diagnostics.WorldStacks;
+import io.rankmesh.internal.diagnostics.WorldTimeline;
+import io.rankmesh.internal.diagnostics.WorldUsage;
+import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.membership.ManualDowning;
 import io.rankmesh.internal.outputreader.OutputFeed;
+import io.rankmesh.internal.protocol.Change;
+import io.rankmesh.internal.protocol.HistoryQuery;
+import io.rankmesh.internal.protocol.HistoryReply;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.store.Backups;
-import io.rankmesh.protocol.system.Change;
-import io.rankmesh.protocol.system.HistoryQuery;
-import io.rankmesh.protocol.system.HistoryQuery.HistoryReply;
-import io.rankmesh.protocol.system.SystemMessage.StopScope;
+import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
@@ -46,9 +47,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Operates a mesh: inspects ranks, reads their output, restarts and moves them, drains hosts, and
- * shuts the mesh down. The command line and the HTTP API are built on it. Obtained from {@link
- * Mesh#admin}.
+ * Operates a mesh: reads the output of ranks, restarts and moves them, drains hosts, and shuts the
+ * mesh down. The command line and the HTTP API are built on it. Obtained from {@link Mesh#admin}.
  *
  * <pre>{@code
  * mesh.admin().drain("10.0.0.7:25520").join();
@@ -86,7 +86,10 @@ public final class MeshAdmin {
   /**
    * Returns the state of the matching worlds, together with reports from their hosts and procs.
    * Hosts and procs that do not reply within {@code mesh.client.inspect-timeout} are omitted.
+   *
+   * @hidden
    */
+  @InternalApi
   public CompletableFuture<Inspection> inspect(SnapshotFilter filter) {
     return Callbacks.forCaller(new Inspector(client).inspect(filter));
   }
@@ -94,7 +97,10 @@ public final class MeshAdmin {
   /**
    * Inspects ranks of one world, like {@link #inspect(SnapshotFilter)}. The result is empty if the
    * world does not exist.
+   *
+   * @hidden
    */
+  @InternalApi
   public CompletableFuture<Inspection> inspect(SliceName where) {
     return Callbacks.forCaller(new Inspector(client).inspect(where));
   }
@@ -106,7 +112,9 @@ public final class MeshAdmin {
    *
    * @return the activity of the ranks, most suspicious first; fails with {@link MeshException} if
    *     the world or the ranks do not exist
+   * @hidden
    */
+  @InternalApi
   public CompletableFuture<WorldStacks> stacks(SliceName where) {
     return Callbacks.forCaller(new Inspector(client).stacks(where));
   }
@@ -137,7 +145,10 @@ public final class MeshAdmin {
    * Changes the outcome of a {@code STOPPED} world to {@code FAILED}, for a failure that became
    * known only after its stop. Best effort: the request is sent once and not acknowledged. If it is
    * lost, the world remains {@code STOPPED}.
+   *
+   * @hidden
    */
+  @InternalApi
   public void markFailed(FinishedWorld world, String cause) {
     client.markFailed(world, cause);
   }
@@ -145,7 +156,10 @@ public final class MeshAdmin {
   /**
    * Returns the latest resource usage of the existing worlds that match, sorted by name. It comes
    * from the history, so no host or rank is contacted. Proc labels are ignored.
+   *
+   * @hidden
    */
+  @InternalApi
   public CompletableFuture<List<WorldUsage>> usage(SnapshotFilter filter) {
     return Callbacks.forCaller(
         filter.worldLabels().isEmpty()
@@ -172,7 +186,9 @@ public final class MeshAdmin {
    * @param finishedId the {@link FinishedWorld#id} of a finished world; empty for the existing
    *     world, or else the newest finished one of this name
    * @return fails with {@link MeshException} if there is no such world
+   * @hidden
    */
+  @InternalApi
   public CompletableFuture<WorldUsage> usage(WorldId world, Optional<String> finishedId) {
     return Callbacks.forCaller(
         client
@@ -185,7 +201,9 @@ public final class MeshAdmin {
    *
    * @param finishedId as for {@link #usage(WorldId, Optional)}
    * @return fails with {@link MeshException} if the world or the ranks do not exist
+   * @hidden
    */
+  @InternalApi
   public CompletableFuture<WorldTimeline> timeline(SliceName where, Optional<String> finishedId) {
     return Callbacks.forCaller(
         client
@@ -196,7 +214,10 @@ public final class MeshAdmin {
   /**
    * Returns the state of the network links of all hosts and procs. Nodes that do not reply within
    * {@code mesh.client.inspect-timeout} are listed as unresponsive.
+   *
+   * @hidden
    */
+  @InternalApi
   public CompletableFuture<MeshLinks> links() {
     return Callbacks.forCaller(new Inspector(client).links());
   }
@@ -210,7 +231,9 @@ public final class MeshAdmin {
    * @param consumer called sequentially, on a thread of its own. While it blocks, the output waits
    *     on the hosts, and the ranks block when their spools are full. If it throws, the
    *     subscription is cancelled.
+   * @hidden
    */
+  @InternalApi
   public CompletableFuture<OutputSubscription> receiveOutput(
       String reader, Consumer<RankOutput> consumer) {
     OutputFeed feed = OutputFeed.ofReader(client, reader, consumer);
@@ -252,7 +275,12 @@ public final class MeshAdmin {
     return input(SnapshotFilter.world(proc.world()), proc);
   }
 
-  /** Opens the standard input like {@link #input(ProcId)}, but only in a world that matches. */
+  /**
+   * Opens the standard input like {@link #input(ProcId)}, but only in a world that matches.
+   *
+   * @hidden
+   */
+  @InternalApi
   public CompletableFuture<ProcInput> input(SnapshotFilter world, ProcId proc) {
     return Callbacks.forCaller(
         new HostLookup(client, proc)
@@ -426,7 +454,12 @@ public final class MeshAdmin {
         ManualDowning.request(system, Addresses.nodes(contacts), Addresses.nodes(nodes), timeout));
   }
 
-  /** Returns a builder of {@code mesh} command lines that reach this mesh from this machine. */
+  /**
+   * Returns a builder of {@code mesh} command lines that reach this mesh from this machine.
+   *
+   * @hidden
+   */
+  @InternalApi
   public MeshCommands commands() {
     return client.commands();
   }

@@ -1,7 +1,7 @@
 package io.rankmesh;
 
-import io.rankmesh.Ownership.FailurePolicy;
-import io.rankmesh.admin.RankFailure.FailureGroup;
+import akka.annotation.InternalApi;
+import io.rankmesh.admin.FailureGroup;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -12,8 +12,9 @@ import java.util.stream.Collectors;
 
 /**
  * The failure of an actor mesh according to its {@link FailurePolicy}, after all members have been
- * stopped. The message starts with the earliest failure that is not about a peer. {@link
- * io.rankmesh.admin.WorldSnapshot#causes} returns the control plane's diagnosis of the whole world.
+ * stopped. The message starts with the earliest failure, but errors about another process, such as
+ * a broken connection, come last. {@link io.rankmesh.admin.WorldSnapshot#causes} returns the
+ * control plane's diagnosis of the whole world.
  */
 public final class MeshFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -24,7 +25,12 @@ public final class MeshFailure extends RuntimeException {
   private final String mesh;
   private final transient List<MemberFailure> failures;
 
-  /** Creates the failure of an actor mesh, such as {@code train.trainer}. */
+  /**
+   * Creates the failure of an actor mesh, such as {@code train.trainer}.
+   *
+   * @hidden
+   */
+  @InternalApi
   public MeshFailure(String mesh, List<MemberFailure> failures) {
     this(mesh, "", byKind(failures, Optional.empty()));
   }
@@ -34,7 +40,9 @@ public final class MeshFailure extends RuntimeException {
    *
    * @param why text that follows "has failed" in the message
    * @param rank the rank of that member; causes that concern it come first
+   * @hidden
    */
+  @InternalApi
   public MeshFailure(String mesh, String why, int rank, List<MemberFailure> failures) {
     this(mesh, why, byKind(failures, Optional.of(rank)));
   }

@@ -1,5 +1,6 @@
 package io.rankmesh;
 
+import akka.annotation.InternalApi;
 import io.rankmesh.topology.HostId;
 import java.util.Collection;
 import java.util.Optional;
@@ -12,8 +13,12 @@ public final class MeshRoles {
   /** The node starts procs. */
   public static final String HOST = "mesh-host";
 
-  /** The node is a JVM proc that had to join the cluster ({@code mesh.proc.cluster-member}). */
-  public static final String PROC = "mesh-proc";
+  /**
+   * The node is a JVM proc that had to join the cluster ({@code mesh.proc.cluster-member}).
+   *
+   * @hidden
+   */
+  @InternalApi public static final String PROC = "mesh-proc";
 
   /** The node only uses the mesh. */
   public static final String CLIENT = "mesh-client";
@@ -22,7 +27,12 @@ public final class MeshRoles {
 
   private MeshRoles() {}
 
-  /** Returns the additional role of a host that was started for one world and rank. */
+  /**
+   * Returns the additional role of a host that was started for one world and rank.
+   *
+   * @hidden
+   */
+  @InternalApi
   public static String dedicated(HostId host) {
     return DEDICATED_PREFIX + host;
   }
@@ -31,7 +41,9 @@ public final class MeshRoles {
    * Returns the world and rank for which a host was started; empty if any world may use the host.
    *
    * @throws IllegalArgumentException if the role exists but does not name a host
+   * @hidden
    */
+  @InternalApi
   public static Optional<HostId> dedicated(Collection<String> roles) {
     return roles.stream()
         .filter(role -> role.startsWith(DEDICATED_PREFIX))

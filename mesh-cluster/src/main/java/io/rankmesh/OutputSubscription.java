@@ -1,11 +1,17 @@
 package io.rankmesh;
 
 import akka.Done;
+import akka.annotation.InternalApi;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.outputreader.OutputFeed;
 import java.util.concurrent.CompletableFuture;
 
-/** The subscription of an output reader ({@link MeshAdmin#receiveOutput}). Thread-safe. */
+/**
+ * The subscription of an output reader ({@link MeshAdmin#receiveOutput}). Thread-safe.
+ *
+ * @hidden
+ */
+@InternalApi
 public final class OutputSubscription implements AutoCloseable {
   private final OutputFeed feed;
 

@@ -1,7 +1,6 @@
 package io.rankmesh;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.Ownership.FailurePolicy;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.concurrent.Callbacks;

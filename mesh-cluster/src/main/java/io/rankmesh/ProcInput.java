@@ -9,7 +9,7 @@ import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.InputWritten;
 import io.rankmesh.protocol.host.HostMessage.WriteInput;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import java.util.Arrays;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;

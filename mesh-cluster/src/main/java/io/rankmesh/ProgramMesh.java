@@ -4,6 +4,8 @@ import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.launch.LocalMesh;
+import io.rankmesh.internal.launch.NodeConfig;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.topology.ActorId;
 import java.util.Optional;

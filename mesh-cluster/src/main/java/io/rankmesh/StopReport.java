@@ -1,5 +1,6 @@
 package io.rankmesh;
 
+import akka.annotation.InternalApi;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.error.ErrorText;
 import io.rankmesh.topology.ActorId;
@@ -58,7 +59,9 @@ public record StopReport(ValueMesh<Outcome> ranks, List<String> causes) {
    * @param replies outcome for each member, or the reason why it is unknown
    * @param member returns the member at a rank
    * @param timeout time that the members had to stop
+   * @hidden
    */
+  @InternalApi
   public static StopReport of(
       ValueMesh<Reply<Outcome>> replies, IntFunction<ActorId> member, Duration timeout) {
     List<String> causes = new ArrayList<>();

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
-import io.rankmesh.admin.MeshCommands;
+import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.internal.os.Processes;
@@ -20,9 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -32,8 +30,8 @@ import java.util.UUID;
  * All nodes of a mesh share them and trust no others, so they are valid for any address. Anyone who
  * can read them can run programs on the hosts.
  *
- * <p>{@link NodeConfig} applies them. An application with its own ActorSystem uses {@link
- * #settings}:
+ * <p>The {@code mesh} command and {@link Mesh#connect} apply them. An application with its own
+ * ActorSystem uses {@link #settings}:
  *
  * <pre>{@code
  * Config config = TlsKeys.ofUser().settings().withFallback(ConfigFactory.load());
@@ -206,31 +204,6 @@ public final class TlsKeys {
       throw new IllegalArgumentException(
           "keys %s: can't be read: %s; use an intact copy that belongs to user %s"
               .formatted(directory, Throwables.message(e), PrivateDirectory.user()),
-          e);
-    }
-  }
-
-  /**
-   * Checks that the certificates in a user-supplied key store are currently valid. Peers reject an
-   * expired certificate by closing the connection, without giving a reason.
-   */
-  static void checkConfigured(Config ssl) {
-    if (!ssl.getString("ssl-engine-provider").endsWith(".ConfigSSLEngineProvider")) {
-      return;
-    }
-    Path file = Path.of(ssl.getString("config-ssl-engine.key-store"));
-    char[] password = ssl.getString("config-ssl-engine.key-store-password").toCharArray();
-    try {
-      KeyStore store = KeyStore.getInstance(file.toRealPath().toFile(), password);
-      for (String alias : Collections.list(store.aliases())) {
-        if (store.isKeyEntry(alias) && store.getCertificate(alias) instanceof X509Certificate own) {
-          own.checkValidity();
-        }
-      }
-    } catch (IOException | GeneralSecurityException e) {
-      throw new IllegalArgumentException(
-          "keys %s: can't be used: %s; renew them, or correct akka.remote.artery.ssl"
-              .formatted(file, e),
           e);
     }
   }

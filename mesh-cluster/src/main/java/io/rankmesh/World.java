@@ -1,8 +1,8 @@
 package io.rankmesh;
 
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.ShutdownReport;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.topology.Slice;

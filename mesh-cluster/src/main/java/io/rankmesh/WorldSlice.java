@@ -4,22 +4,22 @@ import akka.Done;
 import akka.actor.typed.ActorSystem;
 import akka.annotation.InternalApi;
 import io.rankmesh.actor.ActorType;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.client.Rollouts;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.protocol.Change;
 import io.rankmesh.internal.supervision.MemberSpawner;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.protocol.system.Change;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldRef;
+import io.rankmesh.topology.WorldRef;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -70,7 +70,11 @@ public sealed class WorldSlice permits World {
     return client.watch().state().summary().restartsLostRanks();
   }
 
-  /** Gives the mesh's own modules access to the connection to the world. */
+  /**
+   * Gives the mesh's own modules access to the connection to the world.
+   *
+   * @hidden
+   */
   @InternalApi
   public <T> T unwrap(Class<T> internal) {
     return internal.cast(client);

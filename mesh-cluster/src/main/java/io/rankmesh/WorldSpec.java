@@ -1,8 +1,9 @@
 package io.rankmesh;
 
+import akka.annotation.InternalApi;
 import io.rankmesh.admin.Environment;
+import io.rankmesh.internal.protocol.OutputSelection;
 import io.rankmesh.internal.protocol.Timeouts;
-import io.rankmesh.protocol.host.HostMessage.OutputSelection;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Shape.Dimension;
@@ -202,7 +203,10 @@ public final class WorldSpec {
    * The hosts keep every byte until the reader has it, block the ranks while the reader is far
    * behind, and do not print the output themselves. The name becomes the world's label {@code
    * output-reader}. The default is {@code mesh.client.output-reader}.
+   *
+   * @hidden
    */
+  @InternalApi
   public WorldSpec withOutputReader(String name) {
     return with(copy -> copy.labels = labels.and(new OutputSelection.OfReader(name).label()));
   }
@@ -361,7 +365,9 @@ public final class WorldSpec {
    * Returns the restart limit for lost ranks; empty if lost ranks are not restarted.
    *
    * @param defaults the limit to use if this specification does not set one
+   * @hidden
    */
+  @InternalApi
   public Optional<Restarts> restarts(Restarts defaults) {
     return isRespawned ? Optional.of(restarts.orElse(defaults)) : Optional.empty();
   }

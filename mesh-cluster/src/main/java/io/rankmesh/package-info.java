@@ -13,10 +13,11 @@
  * }</pre>
  *
  * <p>{@link io.rankmesh.Mesh} is the entry point: {@code connect} for a standalone program, {@code
- * get} for a node of an Akka cluster, {@code attach} for an ActorSystem outside the cluster. {@link
- * io.rankmesh.LocalMesh} runs a complete mesh in one JVM.
+ * get} for a node of an Akka cluster, {@code attach} for an ActorSystem outside the cluster.
  *
  * <ul>
+ *   <li>{@link io.rankmesh.Mesh#service} declares actors that the mesh keeps running on the nodes
+ *       of an application, and returns their {@link io.rankmesh.ActorMesh}.
  *   <li>{@link io.rankmesh.Mesh#createWorld} starts the procs that a {@link io.rankmesh.WorldSpec}
  *       describes, and returns a {@link io.rankmesh.World}.
  *   <li>{@link io.rankmesh.World#spawn} starts an actor on every rank, and returns an {@link
@@ -25,7 +26,7 @@
  *       io.rankmesh.ActorMesh#ask} creates an {@link io.rankmesh.Ask} whose replies can be
  *       gathered, reduced or streamed.
  *   <li>{@link io.rankmesh.Ownership} determines what happens when a member fails.
- *   <li>{@link io.rankmesh.MeshAdmin} operates the mesh: inspection, output, restarts and drains.
+ *   <li>{@link io.rankmesh.MeshAdmin} operates the mesh: output, restarts and drains.
  * </ul>
  */
 package io.rankmesh;

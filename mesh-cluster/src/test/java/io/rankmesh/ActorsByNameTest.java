@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.actor.Status;
-import io.rankmesh.admin.Inspection.ActorInfo;
-import io.rankmesh.admin.Inspection.ProcSnapshot;
+import io.rankmesh.admin.ActorInfo;
+import io.rankmesh.admin.ProcSnapshot;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Selection;

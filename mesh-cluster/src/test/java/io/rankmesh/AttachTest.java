@@ -14,6 +14,7 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Selection;
@@ -75,7 +76,7 @@ class AttachTest {
 
     World world = get(mesh.createWorld(WorldSpec.named("outside").withShape("slot=3")));
     ActorMesh<Echo.Command> echo = get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));
-    echo.scatter(rank -> new Echo.Remember("rank " + rank));
+    Echo.castEach(echo, rank -> new Echo.Remember("rank " + rank));
     Gathered<Echo.Heard> heard = get(echo.ask(Echo.Heard.class, Echo.Recall::new).gather());
 
     assertThat(heard.valuesOrThrow().get(2)).isEqualTo(new Echo.Heard(2, List.of("rank 2")));

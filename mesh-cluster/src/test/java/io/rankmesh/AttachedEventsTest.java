@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.testing.Defect;
 import io.rankmesh.testing.Waiting;

@@ -18,12 +18,14 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.client.ControlPlaneClient;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.internal.protocol.Notification.ReplyInTransit;
+import io.rankmesh.internal.protocol.WorldUpdate;
 import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.SystemMessage.Notification.ReplyInTransit;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.testing.Waiting;
 import java.util.ArrayList;
@@ -132,8 +134,7 @@ class ControlMessagesTest {
           "another state",
           () -> {
             controlPlane.tell(subscribe);
-            return events.stream().filter(SystemMessage.WorldUpdate.State.class::isInstance).count()
-                > 1;
+            return events.stream().filter(WorldUpdate.State.class::isInstance).count() > 1;
           });
     }
   }

@@ -9,6 +9,7 @@ import akka.cluster.Cluster;
 import io.rankmesh.Lookout.Here;
 import io.rankmesh.Lookout.Message;
 import io.rankmesh.Lookout.Seen;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.testing.Waiting;
 import java.io.OutputStream;
 import java.util.List;

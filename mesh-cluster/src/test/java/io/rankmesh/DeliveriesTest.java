@@ -23,6 +23,7 @@ import io.rankmesh.Store.Stored;
 import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableException;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.internal.link.UndeliveredLog;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
@@ -119,7 +120,7 @@ class DeliveriesTest {
     stores.at(1).cast(new Hold());
     stores.at(1).cast(new Quit());
 
-    CompletableFuture<Done> delivered = stores.deliverEach(rank -> chunk(10 + rank, 300_000));
+    CompletableFuture<Done> delivered = stores.deliver(chunk(10, 300_000));
     assertThat(numbers(stores.at(0))).containsExactly(10);
     release();
 
@@ -130,7 +131,7 @@ class DeliveriesTest {
     assertThat(one.cause()).isEqualTo(new NoSuchName(member(1)));
     assertThat(one.messageType()).isEqualTo(Chunk.class);
     assertThat(one.sizeBytes().orElseThrow()).isBetween(300_000L, 301_000L);
-    assertThat(((Chunk) one.message()).number()).isEqualTo(11);
+    assertThat(((Chunk) one.message()).number()).isEqualTo(10);
     assertThat(((Chunk) one.message()).data()).hasSize(300_000);
   }
 
@@ -280,7 +281,11 @@ class DeliveriesTest {
 
     assertThat(failure(put(stores, 10, 10), MeshException.class))
         .hasMessageContaining(member(1).toString());
-    assertThatIllegalArgumentException().isThrownBy(() -> stores.flow(0, Integer.class, Put::new));
+    assertThatIllegalArgumentException()
+        .isThrownBy(
+            () ->
+                stores.flow(
+                    0, (Chunk chunk) -> stores.ask(Integer.class, to -> new Put(chunk, to))));
   }
 
   @Test
@@ -304,7 +309,7 @@ class DeliveriesTest {
       ActorMesh<Message> stores, int count, int bytes) {
     return Source.range(1, count)
         .map(number -> chunk(number, bytes))
-        .via(stores.flow(3, Integer.class, Put::new))
+        .via(stores.flow(3, chunk -> stores.ask(Integer.class, to -> new Put(chunk, to))))
         .runWith(Sink.seq(), attached.system());
   }
 

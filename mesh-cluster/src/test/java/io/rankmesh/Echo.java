@@ -10,6 +10,7 @@ import io.rankmesh.actor.SpawnContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /** Remembers and returns texts that were cast to it. Fails or delays its answer on request. */
@@ -105,6 +106,13 @@ final class Echo {
     @Override
     public List<ActorType<?, ?>> actorTypes() {
       return List.of(TYPE);
+    }
+  }
+
+  /** Casts its own message to each rank of a mesh or slice. */
+  static void castEach(ActorMesh<Command> mesh, IntFunction<Command> messageOf) {
+    for (int rank = 0; rank < mesh.size(); rank++) {
+      mesh.at(rank).cast(messageOf.apply(rank));
     }
   }
 }

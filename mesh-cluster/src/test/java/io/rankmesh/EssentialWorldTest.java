@@ -2,6 +2,7 @@ package io.rankmesh;
 
 import static io.rankmesh.testing.Waiting.get;
 
+import io.rankmesh.internal.launch.LocalMesh;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 

@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Environment.Ready;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.rankmesh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.testing.Documentation;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.WorldId;
@@ -41,9 +42,7 @@ class GuidesTest {
 
       List<Object> results = example.run(Waiting.get(local.mesh().createWorld(spec)));
 
-      Long[] totals = {
-        1L, 1L, 101L, 1L, 201L, 1L, 301L, 1L, 401L, 1L, 511L, 1L, 601L, 1L, 711L, 1L
-      };
+      Long[] totals = {1L, 1L, 101L, 1L, 1L, 1L, 1L, 1L, 1L, 1L, 11L, 1L, 1L, 1L, 11L, 1L};
       long sum = Arrays.stream(totals).mapToLong(Long::longValue).sum();
       assertThat(results)
           .containsExactly(
@@ -51,8 +50,8 @@ class GuidesTest {
               List.of("10 is rack=0,host=0,gpu=0", "14 is rack=0,host=1,gpu=0"),
               List.of(totals),
               sum,
-              711L);
-      assertThat(example.log).hasSize(16).contains("5: 1", "14: 711");
+              101L);
+      assertThat(example.log).hasSize(16).contains("5: 1", "14: 11");
     }
   }
 

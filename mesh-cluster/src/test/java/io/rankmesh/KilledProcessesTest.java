@@ -8,6 +8,7 @@ import io.rankmesh.Echo.Command;
 import io.rankmesh.Echo.Heard;
 import io.rankmesh.StopReport.Outcome;
 import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ValueMesh;
 import java.io.OutputStream;
@@ -37,8 +38,8 @@ class KilledProcessesTest {
   void aReduceContinuesWithoutKilledProcesses() {
     World world = create(WorldSpec.named("prey").withShape("slot=4"));
     ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());
-    mesh.scatter(rank -> new Echo.Remember("" + rank));
-    mesh.scatter(rank -> new Echo.Complain("out of luck on " + rank));
+    Echo.castEach(mesh, rank -> new Echo.Remember("" + rank));
+    Echo.castEach(mesh, rank -> new Echo.Complain("out of luck on " + rank));
     get(mesh.ask(Heard.class, Echo.Recall::new).gather());
     CompletionStage<Reduced<Heard>> running =
         mesh.ask(Heard.class, Echo.StaySilent::new).reduce(Heard.NOTHING, Heard::followedBy);

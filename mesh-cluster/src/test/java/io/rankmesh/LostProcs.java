@@ -3,7 +3,7 @@ package io.rankmesh;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.testing.Waiting;

@@ -9,7 +9,8 @@ import io.rankmesh.Echo.Command;
 import io.rankmesh.Echo.Heard;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.ProcInfo;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ class LostRanksTest {
   void reducesInRankOrderWhileTwoProcsEnd() {
     World world = get(local.mesh().createWorld(WorldSpec.named("prey").withShape("slot=4")));
     ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());
-    mesh.scatter(rank -> new Echo.Remember("" + rank));
+    Echo.castEach(mesh, rank -> new Echo.Remember("" + rank));
     CompletionStage<Reduced<Heard>> running =
         mesh.ask(Heard.class, Echo.StaySilent::new).reduce(Heard.NOTHING, Heard::followedBy);
 
@@ -66,7 +67,7 @@ class LostRanksTest {
   void reducesInRankOrderWhileTwoActorsFail() {
     World world = get(local.mesh().createWorld(WorldSpec.named("many").withShape("slot=100")));
     ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());
-    mesh.scatter(rank -> new Echo.Remember("" + rank));
+    Echo.castEach(mesh, rank -> new Echo.Remember("" + rank));
     CompletionStage<Reduced<Heard>> running =
         mesh.ask(Heard.class, Echo.StaySilent::new).reduce(Heard.NOTHING, Heard::followedBy);
 

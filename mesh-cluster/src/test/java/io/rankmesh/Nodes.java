@@ -13,6 +13,8 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.internal.launch.NodeConfig;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.HostId;
@@ -97,7 +99,7 @@ final class Nodes implements AutoCloseable {
     ActorSystem<Void> node =
         ActorSystem.create(
             Behaviors.empty(),
-            NodeConfig.SYSTEM_NAME,
+            Addresses.SYSTEM_NAME,
             ActorSystemSetup.create(
                 BootstrapSetup.create(config), MeshSetup.withActorTypes(Ring.TYPE)));
     all.add(node);

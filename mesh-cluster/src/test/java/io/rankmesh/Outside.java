@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.internal.launch.NodeConfig;
 import io.rankmesh.testing.Waiting;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,6 +10,7 @@ import io.rankmesh.admin.Environment.Ready;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.launch.LocalMesh;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

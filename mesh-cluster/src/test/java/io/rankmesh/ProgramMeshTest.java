@@ -12,6 +12,7 @@ import io.rankmesh.Greeter.Params;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.WorldId;
 import java.util.List;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.typed.DispatcherSelector;
 import io.rankmesh.admin.RankOutput;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;

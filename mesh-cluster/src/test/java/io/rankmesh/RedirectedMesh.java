@@ -1,5 +1,6 @@
 package io.rankmesh;
 
+import io.rankmesh.internal.launch.LocalMesh;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

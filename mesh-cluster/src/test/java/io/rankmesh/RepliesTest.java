@@ -13,6 +13,7 @@ import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import java.util.Arrays;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.testing.ReservedPorts;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

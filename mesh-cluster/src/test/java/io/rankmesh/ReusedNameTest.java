@@ -4,6 +4,7 @@ import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

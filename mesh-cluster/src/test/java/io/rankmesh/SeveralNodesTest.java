@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.Echo.Command;
 import io.rankmesh.Echo.Heard;
-import io.rankmesh.admin.MeshLinks;
-import io.rankmesh.admin.MeshLinks.LinkStats;
-import io.rankmesh.admin.MeshLinks.NodeLinks;
+import io.rankmesh.internal.diagnostics.LinkStats;
+import io.rankmesh.internal.diagnostics.MeshLinks;
+import io.rankmesh.internal.diagnostics.MeshLinks.NodeLinks;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.ValueMesh;
 import java.util.List;
@@ -82,7 +82,7 @@ class SeveralNodesTest {
   void combinesMoreThanAMessageHolds() {
     ActorMesh<Command> echo = get(world.spawn("large", Echo.TYPE, new Echo.Params(-1)));
     String padding = "x".repeat(60_000);
-    echo.scatter(rank -> new Echo.Remember(rank + padding));
+    Echo.castEach(echo, rank -> new Echo.Remember(rank + padding));
 
     Reduced<Heard> joined =
         get(echo.ask(Heard.class, Echo.Recall::new).reduce(Heard.NOTHING, Heard::followedBy));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.Echo.Command;
 import io.rankmesh.Echo.Heard;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.ValueMesh;
 import java.util.ArrayList;
@@ -83,11 +84,11 @@ class SlicedCastsTest {
   }
 
   @Test
-  @DisplayName("AM-3: a scatter over a slice uses the ranks in the slice")
-  void scattersByRankInTheSlice() {
+  @DisplayName("AM-3: the ranks of a slice are numbered from 0, in its own order")
+  void numbersTheRanksInTheSlice() {
     ActorMesh<Command> slice = mesh.slice("gpu", 2).slice("rack", Selection.list(1, 0));
 
-    slice.scatter(rank -> new Echo.Remember("" + (100 + rank)));
+    Echo.castEach(slice, rank -> new Echo.Remember("" + (100 + rank)));
 
     assertThat(heard(slice).values())
         .extracting(heard -> heard.texts().get(0))

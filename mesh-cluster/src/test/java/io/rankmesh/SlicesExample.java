@@ -24,7 +24,7 @@ final class SlicesExample {
 
     all.cast(new Add(1)); // the same message to every member
     two.cast(new Add(10));
-    even.scatter(rank -> new Add(100 * rank)); // one message per rank of the slice
+    even.at(1).cast(new Add(100)); // the second rank of the slice, which is rank 2 of the world
 
     String first = all.at(10).ask(String.class, Where::new).one().join();
     Gathered<String> where = two.ask(String.class, Where::new).gather().join();

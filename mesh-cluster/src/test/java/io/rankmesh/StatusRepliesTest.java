@@ -15,6 +15,7 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.ErrorReply;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.internal.launch.LocalMesh;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -8,6 +8,7 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.testing.Waiting;
 import java.nio.file.Path;
 import java.util.List;

@@ -12,6 +12,7 @@ import io.rankmesh.actor.FailureCause.OwnerTimedOut;
 import io.rankmesh.actor.Status;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.ask.ActorCalls;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.internal.supervision.MemberSpawner;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.testing.Waiting;

@@ -6,6 +6,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.internal.launch.NodeConfig;
 import io.rankmesh.internal.settings.UnknownSettings;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;

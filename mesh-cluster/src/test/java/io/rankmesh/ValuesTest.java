@@ -13,6 +13,7 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.internal.wire.PayloadCodec;
 import java.util.Arrays;
 import java.util.List;

@@ -14,6 +14,7 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.MemberUnavailable;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import java.util.List;

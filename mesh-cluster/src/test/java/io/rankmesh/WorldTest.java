@@ -10,6 +10,7 @@ import io.rankmesh.actor.ActorType;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.WorldId;
@@ -137,12 +138,11 @@ class WorldTest {
   }
 
   @Test
-  @DisplayName(
-      "AM-3: a cast reaches each member once and in order, and a scatter provides the rank")
+  @DisplayName("AM-3: a cast reaches each member once and in order, also through a slice")
   void aCastReachesEveryMember() {
     ActorMesh<Command> mesh = spawn(create("cast", "slot=3"));
     mesh.cast(new Echo.Remember("all"));
-    mesh.scatter(rank -> new Echo.Remember("rank " + rank));
+    Echo.castEach(mesh, rank -> new Echo.Remember("rank " + rank));
     assertThat(recall(mesh).valuesOrThrow().values())
         .containsExactly(
             new Heard(0, List.of("all", "rank 0")),

@@ -1,13 +1,13 @@
 package io.rankmesh.benchmarks;
 
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -8,9 +8,9 @@ import io.rankmesh.ActorMesh;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.MeshSetup;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.internal.launch.LocalNodes;
+import io.rankmesh.internal.launch.NodeConfig;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 

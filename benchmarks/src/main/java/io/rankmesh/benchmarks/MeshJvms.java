@@ -6,8 +6,9 @@ import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.internal.launch.NodeConfig;
+import io.rankmesh.internal.settings.Addresses;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -62,7 +63,7 @@ final class MeshJvms implements AutoCloseable {
     for (int i = 0; i < systemCount; i++) {
       ports.add(freePort());
     }
-    ports.forEach(port -> seeds.add("akka://" + NodeConfig.SYSTEM_NAME + "@127.0.0.1:" + port));
+    ports.forEach(port -> seeds.add("akka://" + Addresses.SYSTEM_NAME + "@127.0.0.1:" + port));
     for (int port : ports) {
       startSystem(port);
     }
@@ -72,7 +73,7 @@ final class MeshJvms implements AutoCloseable {
     client =
         ActorSystem.create(
             Behaviors.empty(),
-            NodeConfig.SYSTEM_NAME,
+            Addresses.SYSTEM_NAME,
             NodeConfig.withRoles(MeshRoles.CLIENT)
                 .withAddress("127.0.0.1", 0)
                 .withSeeds(seeds)

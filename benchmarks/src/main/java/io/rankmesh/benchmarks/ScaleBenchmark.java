@@ -1,6 +1,6 @@
 package io.rankmesh.benchmarks;
 
-import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.internal.protocol.HostNode;
 import java.lang.ref.Reference;
 import java.util.Iterator;
 import java.util.Random;

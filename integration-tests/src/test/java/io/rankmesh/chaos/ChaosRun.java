@@ -80,7 +80,14 @@ final class ChaosRun {
       operator.start();
       if (operator.awaitRest(plan.settle())) {
         timeline.say("the worlds are LIVE; the faults begin");
-        new Disturbance(lab, plan.directory(), operator, log, timeline, plan.plant())
+        new Disturbance(
+                lab,
+                plan.directory(),
+                operator,
+                plan.settings().silence(),
+                log,
+                timeline,
+                plan.plant())
             .play(plan.schedule(), plan.settle());
       } else {
         String text = "the mesh has not come up: no faults; " + operator.state();

@@ -29,6 +29,7 @@ import io.rankmesh.compute.AsyncCommunicator;
 import io.rankmesh.compute.Compute;
 import io.rankmesh.compute.Op;
 import io.rankmesh.compute.RankFunction;
+import io.rankmesh.compute.RankProcedure;
 import io.rankmesh.internal.concurrent.Callbacks.CallerFuture;
 import io.rankmesh.metrics.MeshMetrics;
 import io.rankmesh.testing.Waiting;
@@ -80,10 +81,8 @@ class ApplicationThreadsTest {
       Map.of(
           "Slice.select|ValueMesh.(of|map|reduce)|StopReport.of|Reply.*fold|TestRank.cast",
           "calls it before it returns, without a mesh",
-          "LocalMesh.start|MeshProgram.run|Mesh.(onClose|connectThrough|Provider.connect)",
+          "Mesh.(onClose|connectThrough|Provider.connect)",
           "runs in the thread that starts or closes a mesh",
-          "RankOutput.LineDecoder.new",
-          "runs in the caller's thread or executor",
           "ActorType.of|ServiceSpec.of|Mesh.service|ActorRuntime.(runBlocking|reportProgress)",
           "is the code of an actor",
           "Preparation.of",
@@ -197,8 +196,6 @@ class ApplicationThreadsTest {
   Stream<DynamicTest> aCallbackRunsOnAThreadOfTheApplication() {
     String caller = Thread.currentThread().getName();
     return Stream.of(
-        runs("scatter", caller, probe -> actors.scatter(rank -> probe.pass(ping))),
-        runs("deliverEach", caller, probe -> actors.deliverEach(rank -> probe.pass(ping))),
         runs("ask", caller, probe -> actors.ask(String.class, to -> probe.pass(ping(to))).gather()),
         runs(
             "askEach",
@@ -209,25 +206,10 @@ class ApplicationThreadsTest {
             caller,
             probe -> actors.askWithStatus(String.class, to -> probe.pass(ping)).gather()),
         runs(
-            "flowByKey",
-            STREAM,
-            probe ->
-                send(
-                    actors.flowByKey(
-                        1,
-                        (Ping any) -> "key",
-                        (member, any) -> probe.pass(member.ask(String.class, to -> ping(to)))))),
-        runs(
             "flow",
             STREAM,
-            probe -> send(actors.flow(1, String.class, (any, to) -> probe.pass(ping(to))))),
-        runs(
-            "flow with a timeout",
-            STREAM,
             probe ->
-                send(
-                    actors.flow(
-                        1, Waiting.LIMIT, String.class, (any, to) -> probe.pass(ping(to))))),
+                send(actors.flow(1, any -> probe.pass(actors.ask(String.class, to -> ping(to)))))),
         // This listener must not block.
         runs(
             "progress",
@@ -269,8 +251,6 @@ class ApplicationThreadsTest {
             probe -> mesh.events(SnapshotFilter.all(), probe::pass)),
         returns("cast", missing -> missing.cast(ping)),
         returns("deliver", missing -> missing.deliver(ping)),
-        returns("scatter", missing -> missing.scatter(rank -> ping)),
-        returns("deliverEach", missing -> missing.deliverEach(rank -> ping)),
         returns("sink", missing -> send(missing.sink())),
         returns("slice", missing -> missing.slice("slot", 0).cast(ping)),
         blocks(
@@ -391,7 +371,7 @@ class ApplicationThreadsTest {
         (BinaryOperator<?>) (left, right) -> left,
         (Ask.ReplyConsumer<?>) (rank, reply) -> {},
         (RankFunction<?>) rank -> 1,
-        (Compute.RankProcedure) rank -> {});
+        (RankProcedure) rank -> {});
   }
 
   private Object argument(Parameter parameter, List<Object> samples) {

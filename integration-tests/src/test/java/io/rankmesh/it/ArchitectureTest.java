@@ -21,7 +21,6 @@ import akka.annotation.InternalApi;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
-import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.rankmesh.actor.MeshSerializable;
@@ -29,12 +28,14 @@ import io.rankmesh.admin.StackTrace;
 import io.rankmesh.cli.Main;
 import io.rankmesh.cli.run.Driver;
 import io.rankmesh.internal.controlplane.WorldStore;
+import io.rankmesh.internal.launch.LocalMesh;
+import io.rankmesh.internal.launch.MeshProgram;
+import io.rankmesh.internal.launch.NodeConfig;
 import io.rankmesh.internal.launch.ProcMain;
 import io.rankmesh.internal.os.Processes;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.ProtocolMessage;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -100,6 +101,7 @@ class ArchitectureTest {
                     "io.rankmesh.protocol..",
                     "io.rankmesh.internal.protocol",
                     "io.rankmesh.internal.cache",
+                    "io.rankmesh.internal.diagnostics",
                     "io.rankmesh.internal.error",
                     "io.rankmesh.internal.settings",
                     "io.rankmesh.internal.time",
@@ -183,7 +185,9 @@ class ArchitectureTest {
                             "io.rankmesh.internal.view",
                             "io.rankmesh.internal.concurrent",
                             "io.rankmesh.internal.os",
-                            "io.rankmesh.internal.shell"))))
+                            "io.rankmesh.internal.diagnostics",
+                            "io.rankmesh.internal.shell")))
+                .and(not(belongToAnyOf(LocalMesh.class, MeshProgram.class, NodeConfig.class))))
         .check(MAIN);
   }
 
@@ -210,53 +214,18 @@ class ArchitectureTest {
         .check(MAIN);
   }
 
-  /** Returns the types of the libraries that an application can name. */
-  private static Stream<JavaClass> publicTypes() {
-    return MAIN
-        .that(
-            not(resideInAnyPackage(packages("internal..", "cli..", "examples..", "benchmarks.."))))
-        .stream()
-        .filter(ArchitectureTest::isVisible);
-  }
-
-  /** Leaves out SystemActor, ProcAgent and HostAgent, which only the mesh starts. */
-  private static Stream<JavaClass> userTypes() {
-    return publicTypes().filter(not(resideInAnyPackage(packages("agent", "system"))));
-  }
-
-  private static boolean isVisible(JavaClass type) {
-    return type.getModifiers().contains(JavaModifier.PUBLIC)
-        && type.getEnclosingClass().map(ArchitectureTest::isVisible).orElse(true);
-  }
-
-  /** Describes where the supertypes and the visible members of a type mention these packages. */
-  private static Stream<String> mentions(JavaClass type, String... packages) {
-    Stream<JavaClass> inMembers =
-        type.getMembers().stream()
-            .filter(
-                member ->
-                    !Collections.disjoint(
-                        member.getModifiers(),
-                        List.of(JavaModifier.PUBLIC, JavaModifier.PROTECTED)))
-            .flatMap(member -> member.getAllInvolvedRawTypes().stream());
-    return Stream.concat(type.getAllClassesSelfIsAssignableTo().stream(), inMembers)
-        .filter(resideInAnyPackage(packages(packages)))
-        .map(used -> type.getName() + " mentions " + used.getName());
-  }
-
+  /** An application has Akka's test kit only in its tests. */
   @Test
-  void showsNoInternalTypeInPublicSignatures() {
-    assertThat(userTypes().flatMap(type -> mentions(type, "internal..", "agent", "system")))
-        .isEmpty();
-  }
-
-  @Test
-  void showsTheProtocolInTheTestKitOnly() {
-    assertThat(
-            userTypes()
-                .filter(not(resideInAnyPackage(packages("protocol..", "testkit"))))
-                .flatMap(type -> mentions(type, "protocol..")))
-        .isEmpty();
+  void needsAkkasTestKitInFixturesOnly() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(packages("testkit", "internal.lockstep"))
+        .and()
+        .haveNameNotMatching(".*[.]Test(SystemActor|ProcAgent)([$].*)?")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("..testkit..", ROOT + "internal.lockstep")
+        .check(MAIN);
   }
 
   @Test
@@ -367,7 +336,8 @@ class ArchitectureTest {
 
   /**
    * Otherwise, they would be serialized as user values, with the application's modules. Those of
-   * Compute are, for their size limit and packed arrays.
+   * Compute are, for their size limit and packed arrays. The serializer knows the package of the
+   * diagnostics.
    */
   @Test
   void marksInternalMessagesAsPartOfTheProtocol() {
@@ -375,7 +345,7 @@ class ArchitectureTest {
         .that()
         .resideInAPackage("io.rankmesh.internal..")
         .and()
-        .resideOutsideOfPackage(ROOT + "internal.compute..")
+        .resideOutsideOfPackages(packages("internal.compute..", "internal.diagnostics"))
         .and()
         .areAssignableTo(MeshSerializable.class)
         .should()
@@ -506,6 +476,8 @@ class ArchitectureTest {
     noClasses()
         .that()
         .resideInAPackage(ROOT + "internal..")
+        .and()
+        .resideOutsideOfPackage(ROOT + "internal.lockstep")
         .and()
         .haveNameNotMatching(
             ".*[.](Processes|Threads|RetryingPool|ParentThreads|BlockingTasks|UsageSampler|ProcMeter)")

@@ -5,15 +5,16 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.actor.ActorType;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.chaos.workload.UnownedActors;
+import io.rankmesh.internal.launch.NodeConfig;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -46,7 +47,7 @@ public final class Client implements AutoCloseable {
   public static Client attached(String address) {
     ActorSystem<Void> system =
         NodeConfig.startClient(
-            NodeConfig.SYSTEM_NAME, NodeConfig.detached().withAddress("127.0.0.1", 0).load());
+            Addresses.SYSTEM_NAME, NodeConfig.detached().withAddress("127.0.0.1", 0).load());
     Mesh mesh = Waiting.get("the mesh at " + address, Mesh.attach(system, List.of(address)));
     return new Client(system, () -> mesh);
   }
@@ -56,7 +57,7 @@ public final class Client implements AutoCloseable {
     return new Client(
         ActorSystem.create(
             Behaviors.empty(),
-            NodeConfig.SYSTEM_NAME,
+            Addresses.SYSTEM_NAME,
             NodeConfig.withRoles(MeshRoles.CLIENT)
                 .withAddress("127.0.0.1", 0)
                 .withSeeds(List.of(address))

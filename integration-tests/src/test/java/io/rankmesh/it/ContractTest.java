@@ -14,20 +14,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The numbers of the rows in docs/behaviours.md. */
+/** The numbers of the rows in docs/behaviours.md, and its links to tests. */
 class ContractTest {
   private static final Path CHECKOUT = Path.of("..");
+  private static final Path PAGE = CHECKOUT.resolve("docs/behaviours.md");
   private static final List<String> ROWS =
-      numbers(
-              Pattern.compile("^\\| ([A-Z]{2}-\\d+) \\|", Pattern.MULTILINE),
-              CHECKOUT.resolve("docs/behaviours.md"))
-          .toList();
+      firstGroups(Pattern.compile("^\\| ([A-Z]{2}-\\d+) \\|", Pattern.MULTILINE), PAGE).toList();
   private static final Pattern CITATION =
       Pattern.compile(
           ROWS.stream()
               .map(row -> row.substring(0, 2))
               .distinct()
               .collect(Collectors.joining("|", "\\b((?:", ")-\\d+)\\b")));
+  private static final Pattern LINK_TO_TEST = Pattern.compile("\\[([^]]+)]\\(([^)]+\\.java)\\)");
 
   @Test
   void eachRowHasItsOwnNumber() {
@@ -49,8 +48,24 @@ class ContractTest {
         .isEmpty();
   }
 
+  @Test
+  void eachLinkToATestNamesAMethodOfTheLinkedFile() throws IOException {
+    assertThat(LINK_TO_TEST.matcher(Files.readString(PAGE)).results())
+        .isNotEmpty()
+        .allSatisfy(
+            link ->
+                assertThat(methods(PAGE.resolveSibling(link.group(2)))).contains(link.group(1)));
+  }
+
+  /** Returns the void methods of a file, as the text of a link names them. */
+  private static Stream<String> methods(Path file) {
+    String type = file.getFileName().toString().replace(".java", "");
+    return firstGroups(Pattern.compile("^  void (\\w+)\\(", Pattern.MULTILINE), file)
+        .map(method -> "`" + type + "." + method + "`");
+  }
+
   private static Stream<String> citedRows(Path file) {
-    return numbers(CITATION, file);
+    return firstGroups(CITATION, file);
   }
 
   private static List<Path> filesOfAllModules(String directory) throws IOException {
@@ -72,7 +87,7 @@ class ContractTest {
     }
   }
 
-  private static Stream<String> numbers(Pattern pattern, Path file) {
+  private static Stream<String> firstGroups(Pattern pattern, Path file) {
     try {
       // Accepts any bytes, because resources may be binary.
       return pattern

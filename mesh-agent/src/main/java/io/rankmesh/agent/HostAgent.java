@@ -9,10 +9,11 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.annotation.InternalApi;
 import akka.japi.function.Function;
 import io.rankmesh.actor.ServiceSpec;
-import io.rankmesh.admin.Inspection.HostProcs;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.diagnostics.HostProcs;
 import io.rankmesh.internal.host.ChildSupervisor;
 import io.rankmesh.internal.host.ControlPlaneBatcher;
 import io.rankmesh.internal.host.HostAgentCommand;
@@ -47,20 +48,20 @@ import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.internal.protocol.ControlTransport;
+import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.subprocess.pipes.OutputForwarder;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.Epoch.OfEpoch;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.OfEpoch;
+import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostMessage.HostStopResult;
-import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
-import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.HostStopResult;
+import io.rankmesh.protocol.host.ProcIncarnations;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -104,7 +105,11 @@ public final class HostAgent {
   /** Whether procs of a former mesh have yet to exit. */
   private boolean isChangingMesh;
 
-  /** When the hosts must have stopped that were downed before the first poll of this mesh. */
+  /**
+   * The time by which the hosts that were downed before this mesh first polled this host must have
+   * stopped their local procs. Until then, this host tells the control plane that those procs may
+   * still be running.
+   */
   private Instant downedHostsStopAt = Instant.MIN;
 
   private HostAgent(
@@ -175,7 +180,8 @@ public final class HostAgent {
     Duration wait = ShutdownTimes.of(context.getSystem()).stop();
     CompletableFuture<Done> begun = new CompletableFuture<>();
     CompletableFuture<Done> stopped = begun.thenCompose(any -> stopProcs(shutdown, self));
-    // Either phase begins the stop, because a host that has only just started may miss the first.
+    // The same task is added to two shutdown phases, and whichever runs first begins the stop. A
+    // host that has only just started may have registered too late for the earlier phase.
     Supplier<CompletableFuture<Done>> stop =
         () -> {
           begun.complete(Done.getInstance());
@@ -218,7 +224,12 @@ public final class HostAgent {
                 : CompletableFuture.completedFuture(Done.getInstance()));
   }
 
-  /** Creates the behaviour of a host's agent. */
+  /**
+   * Creates the behaviour of a host's agent.
+   *
+   * @hidden
+   */
+  @InternalApi
   public static Behavior<HostMessage> create(HostSetup setup) {
     return Behaviors.setup(
         outer -> {
@@ -238,7 +249,9 @@ public final class HostAgent {
    * Lets the host on this node run ranks of a service. Call it once for each service.
    *
    * @return completes when the service no longer keeps the node from becoming ready
+   * @hidden
    */
+  @InternalApi
   public static CompletableFuture<Done> declare(
       ActorRef<HostMessage> agent, ServiceSpec<?> service) {
     CompletableFuture<Done> ready = new CompletableFuture<>();

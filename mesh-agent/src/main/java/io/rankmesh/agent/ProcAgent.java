@@ -8,8 +8,9 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.annotation.InternalApi;
 import akka.japi.function.Function;
-import io.rankmesh.admin.Inspection.ProcSnapshot;
+import io.rankmesh.admin.ProcSnapshot;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.EpochGuard;
@@ -42,19 +43,19 @@ import io.rankmesh.internal.time.Timers;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.Epoch.OfEpoch;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.OfEpoch;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
 import io.rankmesh.protocol.proc.MeshAgentMessage.ConfigureReply;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
-import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.ResourceMessage;
+import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
 import java.time.Instant;
@@ -189,7 +190,12 @@ public final class ProcAgent {
     handle = new LocalProc(setup.proc(), self, context.getSelf(), actors);
   }
 
-  /** Returns the behaviour of an agent that knows no control plane yet. */
+  /**
+   * Returns the behaviour of an agent that knows no control plane yet.
+   *
+   * @hidden
+   */
+  @InternalApi
   public static Behavior<ProcMessage> create(ProcSetup setup) {
     return create(setup, new Epoch(0), () -> true, Optional.empty());
   }
@@ -201,7 +207,9 @@ public final class ProcAgent {
    * @param mayRun checked before each message of an actor. Once it has returned false, it must stay
    *     false, and the caller must {@link #kill} the proc.
    * @param service the member that the proc runs, if its world is a service
+   * @hidden
    */
+  @InternalApi
   public static Behavior<ProcMessage> create(
       ProcSetup setup, Epoch known, BooleanSupplier mayRun, Optional<MemberSetup<?>> service) {
     return Behaviors.setup(
@@ -219,7 +227,12 @@ public final class ProcAgent {
         });
   }
 
-  /** Interrupts and stops the actors of a proc in this JVM. The agent stops without a report. */
+  /**
+   * Interrupts and stops the actors of a proc in this JVM. The agent stops without a report.
+   *
+   * @hidden
+   */
+  @InternalApi
   public static void kill(ActorRef<ProcMessage> agent) {
     agent.unsafeUpcast().tell(new ProcAgentCommand.Kill());
   }
@@ -227,7 +240,10 @@ public final class ProcAgent {
   /**
    * Stops a proc because another proc in its JVM has terminated. Has no effect on a proc that is
    * already stopping.
+   *
+   * @hidden
    */
+  @InternalApi
   public static void stopWithJvm(ActorRef<ProcMessage> agent) {
     agent.unsafeUpcast().tell(new ProcAgentCommand.JvmExits());
   }
@@ -406,7 +422,9 @@ public final class ProcAgent {
     if (reply instanceof JoinReply.Refused refused) {
       if (setup.pid() == ProcessHandle.current().pid()) {
         context.getLog().error("{}", refused.refusal());
-      } else { // a program's agent; its refusal in favour of a newer incarnation is no error
+      } else {
+        // The agent of a program runs in the host's JVM. If it is refused because a newer
+        // incarnation has replaced it, that is not an error.
         context.getLog().info("{}", refused.refusal());
       }
       return stop.end(1);

@@ -3,10 +3,8 @@
  * and {@link io.rankmesh.agent.HostAgent}, which starts the procs of one machine. Start reading
  * here. Their parts are in {@code internal.proc} and {@code internal.host}.
  *
- * <p>Not API: applications use {@code Mesh}, and tests use the test kit.
- *
- * <p>The behaviour tests of ProcAgent, such as {@code ProcSpawnTest}, are in mesh-testkit. They use
- * its {@code TestProcAgent}, which depends on this module.
+ * <p>Applications use {@code Mesh} instead of these actors. Tests run a ProcAgent with {@link
+ * io.rankmesh.agent.TestProcAgent}, as {@code ProcSpawnTest} does.
  */
 @ApiMayChange
 package io.rankmesh.agent;

@@ -154,7 +154,8 @@ public final class Main extends RootCommand {
         (failure, command, parsed) -> {
           String reason = Throwables.message(failure);
           String name = command.getCommandSpec().qualifiedName();
-          command.getErr().println(name + ": " + Words.printable(reason)); // may quote a rank
+          // The reason may contain text from a rank, so replace its control characters.
+          command.getErr().println(name + ": " + Words.printable(reason));
           return ExitCode.SOFTWARE;
         });
     if (args.length == 0) {
@@ -216,7 +217,11 @@ public final class Main extends RootCommand {
 
   /** Provides the versions, one per line. */
   static final class Versions implements IVersionProvider {
-    /** Picocli asks for the versions at every start, so before a driver has set its properties. */
+    /**
+     * The {@code mesh} settings that contain the versions. They bypass the cache of {@code
+     * ConfigFactory}, because picocli asks for the versions at every start, before a driver has set
+     * its system properties.
+     */
     static final Config BUILD = NodeOptions.overReference(ConfigFactory.empty()).getConfig("mesh");
 
     @Override

@@ -1,7 +1,7 @@
 package io.rankmesh.cli;
 
-import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.internal.error.FileErrors;
+import io.rankmesh.internal.error.MeshCommands;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

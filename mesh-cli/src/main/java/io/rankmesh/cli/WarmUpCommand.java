@@ -1,7 +1,6 @@
 package io.rankmesh.cli;
 
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.LocalMesh;
 import io.rankmesh.Mesh;
 import io.rankmesh.TlsKeys;
 import io.rankmesh.World;
@@ -12,6 +11,7 @@ import io.rankmesh.cli.application.Examples;
 import io.rankmesh.cli.options.TlsOptions;
 import io.rankmesh.compute.Compute;
 import io.rankmesh.compute.Op;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.internal.os.TemporaryFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;

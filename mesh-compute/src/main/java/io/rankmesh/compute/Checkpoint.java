@@ -1,6 +1,5 @@
 package io.rankmesh.compute;
 
-import io.rankmesh.compute.Compute.CheckpointOption;
 import io.rankmesh.internal.compute.checkpoint.PinnedCheckpoint;
 import io.rankmesh.topology.Shape;
 import java.nio.file.Path;
@@ -29,7 +28,7 @@ public interface Checkpoint extends AutoCloseable {
    *
    * <p>The checkpoint keeps all its files open until it is closed. It therefore stays readable
    * after the job has deleted it, except on a network file system such as NFS, or if it has more
-   * files than half of {@code ulimit -n}. A read may then throw.
+   * files than half of the file descriptors that are left. A read may then throw.
    *
    * @param options as for {@link Compute#withCheckpoints}
    * @return empty if the directory has no checkpoint yet, or does not exist
@@ -86,16 +85,4 @@ public interface Checkpoint extends AutoCloseable {
   /** Closes the files, and deletes their copies. Has no effect in a job. */
   @Override
   void close();
-
-  /** Writes the files of one rank for {@link RankContext#checkpoint(Object, FileSaver)}. */
-  @FunctionalInterface
-  interface FileSaver {
-    /**
-     * Writes files and subdirectories, and closes them. Runs on the thread of the job's function,
-     * and may call collectives if it does so on all ranks.
-     *
-     * @param directory empty, and for this rank and this call alone
-     */
-    void save(Path directory) throws Exception;
-  }
 }

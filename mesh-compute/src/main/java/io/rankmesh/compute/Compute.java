@@ -22,13 +22,11 @@ import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.topology.ValueMesh;
-import java.io.Serializable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiFunction;
@@ -290,54 +288,5 @@ public final class Compute {
         return super.join();
       }
     }
-  }
-
-  /** A {@link RankFunction} without a result, for {@link Compute#execute}. */
-  @FunctionalInterface
-  public interface RankProcedure extends Serializable {
-    /** Does the work of one rank. May block. */
-    void run(RankContext rank) throws Exception;
-  }
-
-  /**
-   * A function that {@link Compute#map} calls for each item. It is serialized and sent to the ranks
-   * like a {@link RankFunction}.
-   *
-   * @param <T> type of the items
-   * @param <R> type of the results
-   */
-  @FunctionalInterface
-  public interface TaskFunction<T, R> extends Serializable {
-    /**
-     * Computes the result of one item, which must not be null. May block, and may be called again
-     * for the same item if a rank is lost.
-     */
-    R apply(TaskContext rank, T item) throws Exception;
-  }
-
-  /**
-   * The progress of a {@link Compute#map}, in items.
-   *
-   * @param completed items that have a result, including failed items and results read from a
-   *     checkpoint
-   * @param total empty until the end, unless the input is a stream of known size
-   */
-  public record TaskProgress(long completed, long failed, OptionalLong total) {}
-
-  /** Disables a safety check of {@link Compute#withCheckpoints}. */
-  public enum CheckpointOption {
-
-    /**
-     * Uses a directory that belongs to another user, or that others can write to. Those users can
-     * then run code as the user of the job.
-     */
-    ALLOW_OTHER_WRITERS,
-
-    /**
-     * Resumes from a checkpoint that was written in another shape, or on other ranks of a world.
-     * The function must then divide the old states and files among its ranks; see {@link
-     * RankContext#lastCheckpoint}.
-     */
-    ALLOW_OTHER_SHAPE
   }
 }

@@ -23,8 +23,8 @@ public interface RankContext extends Communicator, TaskContext {
 
   /**
    * Returns the last committed checkpoint in the job's directory, with the states and files of all
-   * ranks. It can have another shape only with {@link Compute.CheckpointOption#ALLOW_OTHER_SHAPE}.
-   * Does not communicate.
+   * ranks. It can have another shape only with {@link CheckpointOption#ALLOW_OTHER_SHAPE}. Does not
+   * communicate.
    *
    * @return empty if no checkpoint has been committed; need not be closed
    * @throws CheckpointException if the checkpoint is damaged
@@ -52,5 +52,5 @@ public interface RankContext extends Communicator, TaskContext {
    * @param files if it throws, the job fails; a checked exception is wrapped
    * @throws CheckpointException also if two ranks save the same file, or one saves a symbolic link
    */
-  void checkpoint(Object state, Checkpoint.FileSaver files);
+  void checkpoint(Object state, FileSaver files);
 }

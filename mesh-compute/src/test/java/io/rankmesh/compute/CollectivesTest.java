@@ -8,7 +8,6 @@ import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.compute.Communicator.Message;
-import io.rankmesh.compute.Compute.RankProcedure;
 import io.rankmesh.internal.compute.collective.Collective;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;

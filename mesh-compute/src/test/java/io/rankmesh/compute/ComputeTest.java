@@ -203,7 +203,7 @@ class ComputeTest {
   @ParameterizedTest
   @EnumSource(Defect.class)
   void aJobFailsWithWhatAnOperatorThrowsEvenIfCaught(Defect defect) {
-    Compute.RankProcedure function =
+    RankProcedure function =
         rank -> catchThrowable(() -> rank.allReduce("text", (left, right) -> defect.raise()));
 
     assertThat(failureOf(Compute.on(world).execute(function))).hasMessageContaining(defect.text());

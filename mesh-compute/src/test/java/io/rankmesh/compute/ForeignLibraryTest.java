@@ -45,7 +45,7 @@ class ForeignLibraryTest {
   }
 
   /** In the first attempt, rank 1 does something else than to answer rank 0. */
-  private static RankFunction<Integer> overASocket(Compute.RankProcedure mishap) {
+  private static RankFunction<Integer> overASocket(RankProcedure mishap) {
     return rank -> {
       try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName(rank.address()))) {
         String host = rank.broadcast(rank.address(), 0);

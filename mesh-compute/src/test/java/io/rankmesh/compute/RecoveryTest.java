@@ -165,7 +165,7 @@ class RecoveryTest {
       "a second run says that it resumes, and refuses a directory that others can write to")
   void checksTheDirectoryOfASecondRun() throws IOException {
     world = mesh.world(WORLD);
-    Compute.RankProcedure job = rank -> rank.checkpoint(1);
+    RankProcedure job = rank -> rank.checkpoint(1);
     get(compute().execute(job));
 
     LoggingTestKit.info("checkpoint 1 in " + directory)
@@ -179,7 +179,7 @@ class RecoveryTest {
   @DisplayName("CO-22: the checkpoints of an unknown program are refused")
   void refusesCheckpointsWithoutProvenance() throws IOException {
     world = mesh.world(WORLD);
-    Compute.RankProcedure job = rank -> rank.checkpoint(1);
+    RankProcedure job = rank -> rank.checkpoint(1);
     get(compute().execute(job));
 
     Files.delete(directory.resolve("job/provenance"));
@@ -430,7 +430,7 @@ class RecoveryTest {
   @DisplayName("CO-19: a job whose successor has deleted its checkpoint names that successor")
   void explainsAFailureByTheTakeover() {
     world = mesh.world(WORLD);
-    Compute.RankProcedure function =
+    RankProcedure function =
         rank -> {
           rank.checkpoint(1);
           rank.checkpoint(2);
@@ -513,7 +513,7 @@ class RecoveryTest {
   @DisplayName("CO-22: an accepted program that fails or only reads does not lock out the original")
   void recordsOnlyAProgramThatCommits() {
     world = mesh.world(WORLD);
-    Compute.RankProcedure original = rank -> rank.checkpoint(rank.restore(Integer.class).orElse(7));
+    RankProcedure original = rank -> rank.checkpoint(rank.restore(Integer.class).orElse(7));
     get(compute().execute(original));
     RankFunction<Integer> reader = rank -> rank.restore(Integer.class).orElseThrow();
     RankFunction<String> misreader = rank -> rank.restore(String.class).orElseThrow();
@@ -590,7 +590,7 @@ class RecoveryTest {
   @DisplayName("CO-11: a job notices damage in a saved file of any rank before its function runs")
   void checksTheFilesOfEachRank() throws IOException {
     world = mesh.world(WORLD);
-    Compute.RankProcedure job =
+    RankProcedure job =
         rank -> {
           if (rank.lastCheckpoint().isEmpty()) {
             rank.checkpoint(0, to -> Files.writeString(to.resolve("f" + rank.index()), "good"));

@@ -1,6 +1,6 @@
 package io.rankmesh.compute;
 
-import static io.rankmesh.compute.Compute.CheckpointOption.ALLOW_OTHER_SHAPE;
+import static io.rankmesh.compute.CheckpointOption.ALLOW_OTHER_SHAPE;
 import static io.rankmesh.compute.Failures.failureOf;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReshapedJobTest {
   @TempDir Path directory;
 
-  private Compute compute(WorldSlice ranks, Compute.CheckpointOption... options) {
+  private Compute compute(WorldSlice ranks, CheckpointOption... options) {
     return Compute.on(ranks).withCheckpoints(directory.resolve("job"), options);
   }
 
@@ -33,7 +33,7 @@ class ReshapedJobTest {
   void refusesOtherRanks(TestMesh mesh) throws Exception {
     World world = mesh.world("copy=2,data=2,model=2");
     Path end = directory.resolve("end");
-    Compute.RankProcedure job =
+    RankProcedure job =
         rank -> {
           rank.checkpoint(1);
           Waiting.until("the refusals", () -> Files.exists(end));
@@ -78,7 +78,7 @@ class ReshapedJobTest {
   @Test
   @DisplayName("CO-16: even with the option, restore returns no state of another shape")
   void restoresOnlyTheSameShape(TestMesh mesh) {
-    Compute.RankProcedure job = rank -> rank.checkpoint(rank.restore(Integer.class).orElse(1));
+    RankProcedure job = rank -> rank.checkpoint(rank.restore(Integer.class).orElse(1));
     get(compute(mesh.world("a=2,b=1")).execute(job));
 
     assertThat(failureOf(compute(mesh.world("a=1,b=2"), ALLOW_OTHER_SHAPE).execute(job)))

@@ -10,7 +10,7 @@ import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import io.rankmesh.topology.RankSet;
@@ -172,7 +172,7 @@ class SharedJvmsTest {
                     }
                   }
                 }));
-    Compute.RankProcedure neverReceives =
+    RankProcedure neverReceives =
         rank -> {
           while (true) {
             rank.send(new byte[1 << 20], 0);
@@ -246,7 +246,7 @@ class SharedJvmsTest {
       "CO-22: shipped code, variables and properties are compared, but not -Xmx or secrets")
   void comparesWhatTheWorldGivesItsRanks(TestMesh mesh, @TempDir Path directory, @TempDir Path code)
       throws IOException {
-    Compute.RankProcedure job = rank -> rank.checkpoint(1);
+    RankProcedure job = rank -> rank.checkpoint(1);
     WorldSpec spec = WorldSpec.named("given").withCode(code);
     World first =
         mesh.world(

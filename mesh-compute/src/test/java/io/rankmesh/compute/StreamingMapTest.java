@@ -9,7 +9,6 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.compute.Compute.TaskFunction;
 import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.testing.Documentation;
 import io.rankmesh.testing.Waiting;

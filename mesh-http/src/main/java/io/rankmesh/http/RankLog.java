@@ -2,8 +2,8 @@ package io.rankmesh.http;
 
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.RankOutput;
-import io.rankmesh.admin.RankOutput.LineDecoder;
 import io.rankmesh.admin.RankOutput.Stream;
+import io.rankmesh.internal.os.LineDecoder;
 import io.rankmesh.internal.view.LogLine;
 import io.rankmesh.topology.ProcId;
 import java.util.ArrayDeque;

@@ -28,8 +28,8 @@ import java.util.function.Supplier;
  * Directives that admit or refuse requests.
  *
  * <p>A malicious web page can make an operator's browser send requests to addresses that only the
- * operator can reach. {@code Host} exposes a page that has pointed its own name at this server (DNS
- * rebinding).
+ * operator can reach. Checking the {@code Host} header stops a page that has pointed its own domain
+ * name at this server (DNS rebinding).
  */
 final class RequestGuard {
   /** Browsers must not cache a response, frame the page, or load anything from other servers. */
@@ -60,7 +60,10 @@ final class RequestGuard {
     this.hosts = hosts;
   }
 
-  /** Refuses requests for another host. */
+  /**
+   * Refuses a request unless its {@code Host} is localhost, an address of this machine or a
+   * configured name.
+   */
   Route ownHost(Supplier<Route> inner) {
     return extractUri(uri -> isOwn(uri.getHost()) ? inner.get() : misdirected(uri));
   }

@@ -1,8 +1,8 @@
 package io.rankmesh.metrics;
 
-import io.rankmesh.admin.MeshLinks;
-import io.rankmesh.admin.MeshLinks.LinkStats;
-import io.rankmesh.admin.MeshLinks.NodeLinks;
+import io.rankmesh.internal.diagnostics.LinkStats;
+import io.rankmesh.internal.diagnostics.MeshLinks;
+import io.rankmesh.internal.diagnostics.MeshLinks.NodeLinks;
 import io.rankmesh.metrics.Metric.Series;
 import java.util.HashMap;
 import java.util.HashSet;

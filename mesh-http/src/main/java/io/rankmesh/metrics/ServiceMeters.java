@@ -149,7 +149,10 @@ final class ServiceMeters implements ServiceObserver {
     return meter;
   }
 
-  /** A world of this name that is not this service may have more ranks. */
+  /**
+   * Returns the meters for a rank. A rank beyond the size of the service counts in the last range;
+   * that can happen if a different, larger world has the service's name.
+   */
   private Range rangeOf(int rank) {
     return ranges.get(Math.min(rank / ranksPerRange, ranges.size() - 1));
   }

@@ -2,11 +2,11 @@ package io.rankmesh.metrics;
 
 import static java.util.Objects.requireNonNull;
 
+import io.rankmesh.admin.PendingRanks;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.PendingRanks;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.view.RankCondition;
 import io.rankmesh.internal.view.Words;

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldUsage;
-import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
 import io.rankmesh.internal.view.Aggregate;
 import io.rankmesh.internal.view.UsageView;
 import io.rankmesh.metrics.Metric.Series;

@@ -3,7 +3,7 @@ package io.rankmesh.http;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.NodeConfig;
+import io.rankmesh.internal.launch.NodeConfig;
 import io.rankmesh.testing.Waiting;
 
 /** A node that has joined no cluster, and so has no control plane. */

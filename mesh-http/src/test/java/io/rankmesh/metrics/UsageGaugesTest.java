@@ -3,15 +3,16 @@ package io.rankmesh.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.admin.WorldUsage;
-import io.rankmesh.admin.WorldUsage.Measure;
-import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.internal.diagnostics.WorldUsage;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
@@ -56,8 +57,8 @@ class UsageGaugesTest {
   @DisplayName("the last sample of a rank that has ended does not count")
   void omitsEndedRanks() {
     WorldId name = new WorldId("w");
-    WorldSnapshot.ProcInfo ended =
-        new WorldSnapshot.ProcInfo(
+    ProcInfo ended =
+        new ProcInfo(
             name.proc(1),
             new Incarnation(1, 1),
             "a",

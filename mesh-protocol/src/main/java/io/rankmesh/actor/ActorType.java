@@ -3,6 +3,7 @@ package io.rankmesh.actor;
 import static java.util.Objects.requireNonNull;
 
 import akka.actor.typed.Behavior;
+import akka.annotation.InternalApi;
 import io.rankmesh.topology.ActorId;
 import java.lang.invoke.MethodType;
 import java.util.Optional;
@@ -107,7 +108,10 @@ public final class ActorType<M, P> {
   /**
    * Returns the name of this type, qualified by the class that defines it, such as {@code
    * com.example.Greeter#greeter}.
+   *
+   * @hidden
    */
+  @InternalApi
   public String qualifiedName() {
     return definedBy + "#" + name;
   }
@@ -124,7 +128,9 @@ public final class ActorType<M, P> {
    * Returns the behaviour of one new actor.
    *
    * @throws ClassCastException if {@code parameters} is not an instance of {@link #params()}
+   * @hidden
    */
+  @InternalApi
   public Behavior<M> create(SpawnContext context, Object parameters) {
     return factory.apply(context, params.cast(parameters));
   }

@@ -1,9 +1,10 @@
 package io.rankmesh.actor;
 
+import akka.annotation.InternalApi;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -230,7 +231,10 @@ public sealed interface FailureCause {
     /**
      * Returns the cause for a message that may have been delivered before the failure {@code why}.
      * The result keeps {@code why} if that is the loss of a proc.
+     *
+     * @hidden
      */
+    @InternalApi
     public static Unknown after(FailureCause why) {
       if (why instanceof Unknown unknown) {
         return unknown;

@@ -4,9 +4,7 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.Point;
 import io.rankmesh.topology.PortId;
-import io.rankmesh.topology.Slice;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -103,22 +101,4 @@ public interface Ports {
    * not handling a message.
    */
   Labels currentHeaders();
-
-  /**
-   * The position of an actor among the recipients of a cast.
-   *
-   * @param slice the ranks of the world that the cast was sent to
-   * @param rank the rank of this actor within the slice, 0..size-1
-   */
-  record CastPoint(Slice slice, int rank) {
-    /** Returns the rank and coordinates of this actor in the slice. */
-    public Point point() {
-      return slice.shape().point(rank);
-    }
-
-    /** Returns the number of recipients of the cast. */
-    public int size() {
-      return slice.size();
-    }
-  }
 }

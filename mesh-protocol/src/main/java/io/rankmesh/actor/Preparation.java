@@ -2,6 +2,7 @@ package io.rankmesh.actor;
 
 import static java.util.Objects.requireNonNull;
 
+import akka.annotation.InternalApi;
 import akka.japi.function.Function;
 import io.rankmesh.topology.Point;
 import java.time.Duration;
@@ -50,7 +51,12 @@ public final class Preparation<P> {
     return new Preparation<>(load, leaveTimeout);
   }
 
-  /** Prepares a rank on the calling thread. The caller must close the value. */
+  /**
+   * Prepares a rank on the calling thread. The caller must close the value.
+   *
+   * @hidden
+   */
+  @InternalApi
   public P load(Point rank) throws Exception {
     return requireNonNull(load.apply(rank), "the preparation has returned null");
   }

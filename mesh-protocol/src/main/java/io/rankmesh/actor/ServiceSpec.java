@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.annotation.InternalApi;
 import akka.japi.function.Function;
 import akka.japi.function.Function2;
 import io.rankmesh.protocol.proc.ProcMessage;
@@ -209,7 +210,9 @@ public final class ServiceSpec<M> {
    * Returns the behaviour for one start of a member.
    *
    * @param prepared the value from the {@link #preparation}, if the service has one
+   * @hidden
    */
+  @InternalApi
   public Behavior<M> create(SpawnContext context, Optional<?> prepared) {
     return Behaviors.setup(actor -> behavior.apply(context, prepared));
   }

@@ -1,6 +1,5 @@
 package io.rankmesh.actor;
 
-import io.rankmesh.actor.Ports.CastPoint;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Point;
 import io.rankmesh.topology.ProcId;

@@ -1,5 +1,6 @@
 package io.rankmesh.actor;
 
+import akka.annotation.InternalApi;
 import java.time.Duration;
 import java.util.List;
 
@@ -10,7 +11,10 @@ import java.util.List;
 public sealed interface Status {
   /**
    * Returns the position of this status in the lifecycle, for comparisons. Unknown is the lowest.
+   *
+   * @hidden
    */
+  @InternalApi
   default int stage() {
     return List.of(
             NotExist.class,

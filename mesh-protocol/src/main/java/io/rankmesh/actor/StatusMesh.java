@@ -2,11 +2,12 @@ package io.rankmesh.actor;
 
 import static java.util.Objects.requireNonNull;
 
+import akka.annotation.InternalApi;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.rankmesh.topology.ValueMesh;
 import io.rankmesh.topology.ValueMesh.Run;
-import io.rankmesh.topology.ValueMesh.ValueOverlay;
+import io.rankmesh.topology.ValueOverlay;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -28,7 +29,12 @@ public record StatusMesh(@JsonValue ValueMesh<Status> statuses) {
     requireNonNull(statuses, "statuses");
   }
 
-  /** Creates a mesh of {@code size} ranks with the known statuses. All other ranks are Unknown. */
+  /**
+   * Creates a mesh of {@code size} ranks with the known statuses. All other ranks are Unknown.
+   *
+   * @hidden
+   */
+  @InternalApi
   public static StatusMesh of(int size, ValueOverlay<Status> known) {
     return new StatusMesh(known.toMesh(size, new Status.Unknown()));
   }

@@ -1,6 +1,8 @@
 package io.rankmesh.admin;
 
 import akka.annotation.ApiMayChange;
+import akka.annotation.InternalApi;
+import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
@@ -34,7 +36,12 @@ public record FinishedWorld(
     return last.world();
   }
 
-  /** Returns the error message for an operation that fails because this world no longer exists. */
+  /**
+   * Returns the error message for an operation that fails because this world no longer exists.
+   *
+   * @hidden
+   */
+  @InternalApi
   public String noLongerExists(MeshCommands commands) {
     String cause =
         causes.lines().stream().flatMap(String::lines).findFirst().map(": "::concat).orElse("");

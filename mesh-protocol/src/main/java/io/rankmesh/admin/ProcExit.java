@@ -1,5 +1,6 @@
 package io.rankmesh.admin;
 
+import akka.annotation.InternalApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,12 +23,22 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
     this(outcome, stderrTail, Optional.empty());
   }
 
-  /** Returns the exit without its time, to compare it with others. */
+  /**
+   * Returns the exit without its time, to compare it with others.
+   *
+   * @hidden
+   */
+  @InternalApi
   public ProcExit untimed() {
     return new ProcExit(outcome, stderrTail, Optional.empty());
   }
 
-  /** Attributes this exit to the shutdown of its host, which began at the given time. */
+  /**
+   * Attributes this exit to the shutdown of its host, which began at the given time.
+   *
+   * @hidden
+   */
+  @InternalApi
   public ProcExit withHostShutDown(String host, Instant began) {
     if (!(outcome instanceof Outcome.Exited || outcome instanceof Outcome.Signaled)) {
       return this;

@@ -1,5 +1,6 @@
 package io.rankmesh.admin;
 
+import akka.annotation.InternalApi;
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.topology.ProcId;
@@ -53,7 +54,12 @@ public sealed interface ProcHealth {
     return this instanceof Expired expired ? expired.host() : Optional.empty();
   }
 
-  /** Returns why messages to a proc that has terminated with this health are undeliverable. */
+  /**
+   * Returns why messages to a proc that has terminated with this health are undeliverable.
+   *
+   * @hidden
+   */
+  @InternalApi
   default ProcLost loss(ProcId proc) {
     return new ProcLost(proc, summary(), isStoppedOnRequest());
   }

@@ -1,8 +1,8 @@
 package io.rankmesh.admin;
 
+import akka.annotation.InternalApi;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.MeshName;
-import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.function.Function;
@@ -24,7 +24,12 @@ public record ShutdownReport(
     List<ActorId> actorsAborted,
     List<ProcTermination> exited,
     List<String> unresponsive) {
-  /** Combines the reports of several worlds. */
+  /**
+   * Combines the reports of several worlds.
+   *
+   * @hidden
+   */
+  @InternalApi
   public static ShutdownReport join(List<ShutdownReport> reports) {
     return new ShutdownReport(
         all(reports, ShutdownReport::worlds),
@@ -38,18 +43,5 @@ public record ShutdownReport(
   private static <T> List<T> all(
       List<ShutdownReport> reports, Function<ShutdownReport, List<T>> list) {
     return reports.stream().flatMap(report -> list.apply(report).stream()).toList();
-  }
-
-  /** How one proc terminated during a stop. The tail of its output is in its {@link ProcExit}. */
-  public record ProcTermination(ProcId proc, ProcExit.Outcome outcome, Step step) {
-    /** The escalation step that terminated the proc. */
-    public enum Step {
-      /** The proc exited on its own after it was asked to stop. */
-      STOPPED,
-      /** The host asked the operating system to terminate the process. */
-      TERMINATED,
-      /** The host killed the process, or abandoned the proc if it is inside the host's JVM. */
-      KILLED
-    }
   }
 }

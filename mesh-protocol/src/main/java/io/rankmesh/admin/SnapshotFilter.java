@@ -3,8 +3,8 @@ package io.rankmesh.admin;
 import akka.annotation.InternalApi;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldRef;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,6 +2,7 @@ package io.rankmesh.admin;
 
 import akka.Done;
 import akka.annotation.ApiMayChange;
+import akka.annotation.InternalApi;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -78,7 +79,12 @@ public record StackTrace(String error, Optional<String> frame) {
     return text.length() <= length ? text : text.substring(0, length) + " ...";
   }
 
-  /** Returns whether a class belongs to the user, not to the JDK, Akka, Scala or the mesh. */
+  /**
+   * Returns whether a class belongs to the user, not to the JDK, Akka, Scala or the mesh.
+   *
+   * @hidden
+   */
+  @InternalApi
   public static boolean isUserCode(String className) {
     return !NOT_USERS.matcher(className).matches();
   }
@@ -88,7 +94,9 @@ public record StackTrace(String error, Optional<String> frame) {
    * innermost cause.
    *
    * @param output the last lines of its standard error, oldest first
+   * @hidden
    */
+  @InternalApi
   public static Optional<StackTrace> find(List<String> output) {
     List<String> lines = output.stream().map(line -> RANK.matcher(line).replaceFirst("")).toList();
     for (int i = lines.size() - 1; i >= 0; i--) {
@@ -106,7 +114,12 @@ public record StackTrace(String error, Optional<String> frame) {
     return Optional.empty();
   }
 
-  /** Returns whether the output ends with an exception, apart from a few lines. */
+  /**
+   * Returns whether the output ends with an exception, apart from a few lines.
+   *
+   * @hidden
+   */
+  @InternalApi
   public static boolean isAtEnd(List<String> output) {
     return find(output).isPresent()
         && output.stream()
@@ -135,7 +148,12 @@ public record StackTrace(String error, Optional<String> frame) {
     return String.valueOf(thrown).strip().replaceAll("\\s*\\R\\s*", " ");
   }
 
-  /** Returns the innermost frame that is {@linkplain #isUserCode the user's}. */
+  /**
+   * Returns the innermost frame that is {@linkplain #isUserCode the user's}.
+   *
+   * @hidden
+   */
+  @InternalApi
   public static Optional<String> userFrame(StackTraceElement[] stack) {
     return Stream.of(stack)
         .filter(frame -> isUserCode(frame.getClassName()))
@@ -143,7 +161,12 @@ public record StackTrace(String error, Optional<String> frame) {
         .map(StackTrace::format);
   }
 
-  /** Formats a frame as in a stack trace, without class loader and module. */
+  /**
+   * Formats a frame as in a stack trace, without class loader and module.
+   *
+   * @hidden
+   */
+  @InternalApi
   public static String format(StackTraceElement frame) {
     String text = frame.toString();
     return text.substring(text.lastIndexOf('/') + 1);

@@ -44,18 +44,4 @@ public record SystemSnapshot(
       List<WorldSnapshot> worlds, List<String> idleHosts, String executionId, long epoch) {
     this(worlds, idleHosts, List.of(), executionId, epoch, Optional.empty(), List.of());
   }
-
-  /**
-   * How a world has ended, for a client that has missed the event.
-   *
-   * @param last its state when its stop began. It lists no hosts, and only the procs that had
-   *     exited or were lost. It lists no procs if the world has completed, or if all worlds were
-   *     requested.
-   * @param event {@link WorldEvent.Stopped} or {@link WorldEvent.Evicted}
-   */
-  public record EndedWorld(WorldSnapshot last, WorldEvent.Change event) {
-
-    /** Maximum number of ended worlds that the control plane keeps, at most one for each name. */
-    public static final int MAX_KEPT = 100;
-  }
 }

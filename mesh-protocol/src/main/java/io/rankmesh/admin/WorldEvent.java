@@ -2,13 +2,12 @@ package io.rankmesh.admin;
 
 import akka.actor.DeadLetterSuppression;
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.admin.WorldSnapshot.FailedActor;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldUid;
 import java.util.Optional;
 
 /** An event in the lifecycle of a world. */

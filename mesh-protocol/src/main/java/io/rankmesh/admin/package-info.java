@@ -1,6 +1,5 @@
 /**
- * The state of a mesh, for tools: snapshots, events, reports from hosts and procs, links and
- * output.
+ * The state of a mesh, for tools: snapshots, events, the causes of failures, and output.
  *
  * <pre>{@code
  * SystemSnapshot snapshot = mesh.snapshot(SnapshotFilter.all()).join();

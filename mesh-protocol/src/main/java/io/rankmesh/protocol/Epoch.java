@@ -1,5 +1,6 @@
 package io.rankmesh.protocol;
 
+import akka.annotation.InternalApi;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Comparator;
@@ -29,19 +30,13 @@ public record Epoch(@JsonValue long value) implements Comparable<Epoch> {
   }
 
   /**
-   * A message that only the control plane sends to hosts and procs. The receiver ignores a message
-   * whose epoch is older than the newest one it has seen.
-   */
-  public interface OfEpoch {
-    Epoch epoch();
-  }
-
-  /**
    * Orders the records of one world. Versions are compared by epoch first, and then by revision.
    *
    * @param epoch epoch of the control plane that wrote the record
    * @param revision increases with each record of this control plane
+   * @hidden
    */
+  @InternalApi
   public record RecordVersion(Epoch epoch, long revision) implements Comparable<RecordVersion> {
     private static final Comparator<RecordVersion> ORDER =
         Comparator.comparing(RecordVersion::epoch).thenComparingLong(RecordVersion::revision);

@@ -75,16 +75,4 @@ public sealed interface MeshName extends Comparable<MeshName>
   private static <T> boolean absentOrEqual(Optional<T> mine, Optional<T> theirs) {
     return mine.isEmpty() || Objects.equals(mine, theirs);
   }
-
-  /**
-   * Thrown for text that is not a valid name. The message contains the position of the error, from
-   * 0, and what was expected there.
-   */
-  final class MalformedNameException extends IllegalArgumentException {
-    private static final long serialVersionUID = 1L;
-
-    MalformedNameException(String text, int position, String expected) {
-      super("\"" + text + "\": expected " + expected + " at position " + position);
-    }
-  }
 }

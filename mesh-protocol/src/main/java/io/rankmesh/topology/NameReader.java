@@ -2,7 +2,6 @@ package io.rankmesh.topology;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.topology.MeshName.MalformedNameException;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

@@ -48,8 +48,8 @@ public sealed interface Selection permits Selection.Range, Positions {
   /**
    * Parses the format of {@code toString()}.
    *
-   * @throws io.rankmesh.topology.MeshName.MalformedNameException with the position of the error and
-   *     what was expected there
+   * @throws io.rankmesh.topology.MalformedNameException with the position of the error and what was
+   *     expected there
    */
   static Selection parse(String text) {
     return NameReader.all(text, NameReader::selection);

@@ -16,7 +16,7 @@ public record SliceName(WorldId world, String selections) {
   /**
    * Checks the syntax of {@code selections}.
    *
-   * @throws io.rankmesh.topology.MeshName.MalformedNameException as {@link #parse} does
+   * @throws io.rankmesh.topology.MalformedNameException as {@link #parse} does
    */
   public SliceName {
     requireNonNull(world, "world");
@@ -35,8 +35,8 @@ public record SliceName(WorldId world, String selections) {
   /**
    * Parses {@code train}, {@code train[3]} or {@code train[host=0,gpu=0..8:2]}.
    *
-   * @throws io.rankmesh.topology.MeshName.MalformedNameException with the position of the error and
-   *     what was expected there
+   * @throws io.rankmesh.topology.MalformedNameException with the position of the error and what was
+   *     expected there
    */
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public static SliceName parse(String text) {

@@ -1,11 +1,7 @@
 package io.rankmesh.topology;
 
-import static java.util.Objects.requireNonNull;
-
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import java.util.UUID;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * The name of a world. A world is a set of procs with the ranks 0..n-1. The hosts that start these
@@ -71,43 +67,5 @@ public record WorldId(@JsonValue String name) implements MeshName {
   @Override
   public String toString() {
     return name;
-  }
-
-  /**
-   * Distinguishes a world from all earlier and later worlds of the same {@linkplain WorldId name},
-   * like the UID of a Kubernetes object. The client that creates the world chooses it.
-   */
-  public record WorldUid(@JsonValue String value) {
-
-    /** The uid of a world that procs or hosts have joined, but that nobody has created. */
-    public static final WorldUid NONE = new WorldUid("none");
-
-    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-    public WorldUid {
-      requireNonNull(value, "value");
-    }
-
-    /**
-     * Returns a new uid. This method avoids SecureRandom, whose initialization takes longer than
-     * the creation of a small world.
-     */
-    public static WorldUid random() {
-      ThreadLocalRandom random = ThreadLocalRandom.current();
-      return new WorldUid(new UUID(random.nextLong(), random.nextLong()).toString());
-    }
-
-    @Override
-    public String toString() {
-      return value;
-    }
-  }
-
-  /** Refers to one world, and never to an earlier or later world of the same name. */
-  public record WorldRef(WorldId name, WorldUid uid) {
-
-    @Override
-    public String toString() {
-      return name.toString();
-    }
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.topology.ValueMesh;
 import io.rankmesh.topology.ValueMesh.Run;
-import io.rankmesh.topology.ValueMesh.ValueOverlay;
+import io.rankmesh.topology.ValueOverlay;
 import java.time.Duration;
 import java.util.List;
 import java.util.NoSuchElementException;

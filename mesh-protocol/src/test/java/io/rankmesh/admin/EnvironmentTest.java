@@ -56,8 +56,7 @@ class EnvironmentTest {
   @DisplayName("the digest of a jar can't name a file outside the code cache")
   void refusesAPathAsADigest() {
     for (String path : List.of("../" + "a".repeat(61), "../" + "a".repeat(64))) {
-      assertThatIllegalArgumentException()
-          .isThrownBy(() -> new Environment.CodeJar("a.jar", path, 1));
+      assertThatIllegalArgumentException().isThrownBy(() -> new CodeJar("a.jar", path, 1));
     }
   }
 }

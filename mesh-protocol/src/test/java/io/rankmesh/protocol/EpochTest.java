@@ -33,6 +33,6 @@ class EpochTest {
                 Arrays.stream(type.getRecordComponents())
                     .anyMatch(field -> field.getType() == Epoch.class))
         .isNotEmpty()
-        .allMatch(Epoch.OfEpoch.class::isAssignableFrom);
+        .allMatch(OfEpoch.class::isAssignableFrom);
   }
 }

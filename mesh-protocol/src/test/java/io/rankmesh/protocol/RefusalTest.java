@@ -2,7 +2,6 @@ package io.rankmesh.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 

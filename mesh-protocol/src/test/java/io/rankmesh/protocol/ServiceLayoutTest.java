@@ -3,7 +3,7 @@ package io.rankmesh.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rankmesh.protocol.host.ServiceLayout;
+import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.topology.Point;
 import io.rankmesh.topology.Shape;
 import java.util.Optional;

@@ -3,7 +3,6 @@ package io.rankmesh.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rankmesh.topology.ProcId.Incarnation;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 

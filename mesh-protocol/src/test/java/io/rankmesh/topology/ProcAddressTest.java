@@ -2,7 +2,6 @@ package io.rankmesh.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.topology.ProcId.ProcAddress;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 

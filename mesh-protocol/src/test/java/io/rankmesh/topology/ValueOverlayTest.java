@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.topology.ValueMesh.Run;
-import io.rankmesh.topology.ValueMesh.ValueOverlay;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

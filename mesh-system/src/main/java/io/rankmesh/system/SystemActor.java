@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.StashBuffer;
+import akka.annotation.InternalApi;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.CreatorProbed;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.DeadlineExpired;
@@ -140,7 +141,12 @@ public final class SystemActor {
             new PayloadCodec(context.getSystem()));
   }
 
-  /** Creates the behaviour of the control plane. */
+  /**
+   * Creates the behaviour of the control plane.
+   *
+   * @hidden
+   */
+  @InternalApi
   public static Behavior<SystemMessage> create(ControlPlaneSetup setup) {
     return EpochSupervisor.create(setup, supervisor -> epoch(setup, supervisor));
   }

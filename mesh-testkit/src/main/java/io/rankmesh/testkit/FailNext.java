@@ -8,8 +8,8 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.testkit.TestMesh.InjectedFailure;
 
 /**
- * An actor whose start makes the next actor on its rank to receive a message throw {@link
- * InjectedFailure}. It does nothing else.
+ * An actor that only injects a fault. Once it has started, the next actor on its rank that receives
+ * a message throws {@link InjectedFailure}.
  */
 final class FailNext {
   static final String NAME = "fail-next";

@@ -14,9 +14,9 @@ import io.rankmesh.ActorMesh;
 import io.rankmesh.Mesh;
 import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.agent.ProcAgent;
 import io.rankmesh.internal.client.ControlPlaneClient;
@@ -27,21 +27,22 @@ import io.rankmesh.internal.proc.MemberSetup;
 import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.protocol.ServiceLayout;
+import io.rankmesh.internal.protocol.WorldUpdate;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.settings.UnsupportedSettings;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.WallClock;
+import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.ProtocolMessage.Ack;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.protocol.host.ServiceLayout;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,10 @@ final class LocalService<M> {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Epoch EPOCH = new Epoch(1);
 
-  /** Numbers are unique in the JVM, so that no handle reaches the members of a later test. */
+  /**
+   * The source of incarnation numbers. They are unique in the JVM, so that a handle from one test
+   * never reaches the members of a later test.
+   */
   private static final AtomicLong INCARNATIONS = new AtomicLong();
 
   private final ActorSystem<?> system;
@@ -240,7 +244,7 @@ final class LocalService<M> {
         subscribe.subscriber().tell(new WorldUpdate.State(version, state, false));
         subscribe.subscriber().tell(new WorldUpdate.Bookmark(version, subscribe.request()));
       } else if (message instanceof SystemMessage.Join join) {
-        join.replyTo().tell(new SystemMessage.JoinReply.Joined(join.proc(), EPOCH));
+        join.replyTo().tell(new JoinReply.Joined(join.proc(), EPOCH));
       } else if (message instanceof SystemMessage.ReportSupervision report) {
         report.replyTo().tell(new Ack());
       }

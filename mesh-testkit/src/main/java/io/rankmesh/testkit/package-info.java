@@ -1,7 +1,7 @@
 /**
  * Support for testing applications that use a mesh: a mesh in the test's JVM, an actor mesh without
- * a cluster, a rank without a mesh, and fixtures that run SystemActor and ProcAgent in Akka's
- * {@code ActorTestKit}.
+ * a cluster, and a rank without a mesh. {@code TestSystemActor} and {@code TestProcAgent} are in
+ * the packages of their actors, which this module brings along.
  *
  * <p>A test in a class with {@link io.rankmesh.testkit.MeshTest} gets a mesh as a parameter:
  *

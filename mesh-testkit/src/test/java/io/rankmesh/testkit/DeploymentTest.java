@@ -3,6 +3,7 @@ package io.rankmesh.testkit;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
@@ -12,6 +13,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Mesh;
+import io.rankmesh.Reduced;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.SnapshotFilter;
@@ -46,7 +48,7 @@ class DeploymentTest {
     Set<String> database = ConcurrentHashMap.newKeySet();
     mesh.nodes().forEach(node -> Index.init(node, database));
     ActorMesh<Index.Command> index = Index.init(mesh.system(), database); // only a handle
-    assertThat(Index.fill(index, List.of("b", "c"), mesh.system())).isEqualTo(3);
+    index.forKey("x").askWithStatus(Done.class, to -> new Index.Put("x", to)).one().join();
 
     Config next = ConfigFactory.parseString("akka.cluster.app-version = 2.0.0");
     for (ActorSystem<?> old : mesh.nodes()) {
@@ -55,7 +57,16 @@ class DeploymentTest {
     }
 
     var count = index.ask(Integer.class, Index.Count::new).reduce(0, Integer::sum).join();
-    assertThat(count.valueOrThrow()).isEqualTo(3);
+    assertEquals(1, count.valueOrThrow());
+
+    assertThat(Index.fill(index, List.of("b", "c"), mesh.system())).isEqualTo(4);
+    World service = mesh.mesh().world(new WorldId("index")).join();
+    mesh.kill(service, 0);
+    Waiting.untilAsserted(
+        () -> {
+          var recount = index.ask(Integer.class, Index.Count::new).reduce(0, Integer::sum);
+          assertThat(recount).succeedsWithin(Waiting.LIMIT).returns(4, Reduced::valueOrThrow);
+        });
 
     assertThat(before).hasSize(3).allMatch(node -> node.whenTerminated().isCompleted());
     assertThat(mesh.nodes())

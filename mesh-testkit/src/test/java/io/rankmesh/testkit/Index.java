@@ -14,6 +14,7 @@ import io.rankmesh.Mesh;
 import io.rankmesh.Reduced;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.topology.ValueMesh;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -54,9 +55,8 @@ final class Index {
     // to the rank that a key selects
     index.forKey("a").askWithStatus(Done.class, replyTo -> new Put("a", replyTo)).one().join();
     // from a stream, by key and at the pace of the replies
-    Flow<String, Done, NotUsed> put =
-        index.flowByKey(
-            64, id -> id, (member, id) -> member.askWithStatus(Done.class, to -> new Put(id, to)));
+    Flow<String, ValueMesh<Done>, NotUsed> put =
+        index.flow(64, id -> index.forKey(id).askWithStatus(Done.class, to -> new Put(id, to)));
     Source.from(ids).via(put).run(system).toCompletableFuture().join();
     // to all ranks
     Reduced<Integer> count = index.ask(Integer.class, Count::new).reduce(0, Integer::sum).join();

@@ -157,11 +157,10 @@ class ReplicatedServiceTest {
     int shard = Shape.of(3).rankOfKey("a");
     onQuery = rank -> steps.add("query " + rank);
 
-    var flow =
-        index.<String, Integer>flowByKey(
-            1, key -> key, (replicas, key) -> replicas.ask(Integer.class, Query::new));
+    var flow = index.flow(1, (String key) -> index.forKey(key).ask(Integer.class, Query::new));
 
-    assertThat(get(Source.single("a").via(flow).runWith(Sink.head(), first))).isEqualTo(2 * shard);
+    assertThat(get(Source.single("a").via(flow).runWith(Sink.head(), first)).values())
+        .containsExactly(2 * shard, 2 * shard + 1);
     assertThat(steps).containsExactlyInAnyOrder("query " + 2 * shard, "query " + (2 * shard + 1));
   }
 

@@ -220,10 +220,9 @@ class ServiceTest {
     var fed =
         Source.from(keys)
             .via(
-                service.flowByKey(
-                    500,
-                    key -> key,
-                    (member, key) -> member.ask(String.class, to -> new Save(key, to))))
+                service.flow(
+                    500, key -> service.forKey(key).ask(String.class, to -> new Save(key, to))))
+            .map(replies -> replies.get(0))
             .runWith(Sink.seq(), mesh.system());
     get(world.restart());
 
@@ -238,9 +237,7 @@ class ServiceTest {
 
     var fed =
         Source.single("a")
-            .via(
-                service.flowByKey(
-                    1, key -> key, (member, key) -> member.ask(String.class, Crash::new)))
+            .via(service.flow(1, key -> service.forKey(key).ask(String.class, Crash::new)))
             .run(mesh.system());
 
     assertThatThrownBy(() -> get(fed)).hasMessageContaining("out of order");

@@ -4,8 +4,8 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorType;
+import io.rankmesh.actor.CastPoint;
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.actor.Ports.CastPoint;
 import io.rankmesh.actor.SpawnContext;
 
 /** Adds up numbers. The first recipient of a cast adds the number once, the second twice, etc. */

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.rankmesh.actor.ActorRuntime.PeerProgress;
-import io.rankmesh.actor.Ports.CastPoint;
+import io.rankmesh.actor.CastPoint;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.topology.ActorId;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.World;
 import io.rankmesh.compute.Checkpoint;
+import io.rankmesh.compute.CheckpointOption;
 import io.rankmesh.compute.Compute;
-import io.rankmesh.compute.Compute.CheckpointOption;
 import io.rankmesh.examples.training.Trainer.Outcome;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;

@@ -96,6 +96,8 @@ public sealed interface Fact {
     STORE_FAULT,
     /** A tolerated disturbance starts in a mesh at rest. No other starts before RECOVERED. */
     TOLERATED,
+    /** The lab has ended that disturbance too late, so the mesh need not have tolerated it. */
+    OVERRUN,
     /** That fault has ended, and the mesh has had its time to recover. */
     RECOVERED,
     /** The control plane has answered a query. */

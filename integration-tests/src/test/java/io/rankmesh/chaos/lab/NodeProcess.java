@@ -1,8 +1,8 @@
 package io.rankmesh.chaos.lab;
 
-import io.rankmesh.MeshProgram;
 import io.rankmesh.chaos.fact.FactLog;
 import io.rankmesh.chaos.workload.PlantedFault;
+import io.rankmesh.internal.launch.MeshProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -9,13 +9,14 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.chaos.fact.Fact;
 import io.rankmesh.chaos.fact.Fact.Milestone;
 import io.rankmesh.chaos.fact.FactLog;
 import io.rankmesh.chaos.fact.InstanceId;
+import io.rankmesh.internal.launch.NodeConfig;
+import io.rankmesh.internal.settings.Addresses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ public final class ClientMain {
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(),
-            NodeConfig.SYSTEM_NAME,
+            Addresses.SYSTEM_NAME,
             NodeConfig.withRoles(MeshRoles.CLIENT)
                 .withAddress(arguments[0], Integer.parseInt(arguments[1]))
                 .withSeeds(seeds)

@@ -6,7 +6,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import io.rankmesh.MeshException;
 import io.rankmesh.actor.ActorType;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
 import io.rankmesh.protocol.proc.MeshAgentMessage.GspawnResult;

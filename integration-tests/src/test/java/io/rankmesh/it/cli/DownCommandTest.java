@@ -11,8 +11,9 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.cli.MainInThisJvm.Ran;
+import io.rankmesh.internal.launch.NodeConfig;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.it.RunningMesh;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
@@ -87,7 +88,7 @@ class DownCommandTest {
   private String start(String role) {
     NodeConfig config = NodeConfig.withRoles(role).withAddress("127.0.0.1", ReservedPorts.next());
     ActorSystem<Void> node =
-        ActorSystem.create(Behaviors.empty(), NodeConfig.SYSTEM_NAME, config.over(SETTINGS));
+        ActorSystem.create(Behaviors.empty(), Addresses.SYSTEM_NAME, config.over(SETTINGS));
     nodes.add(node);
     Cluster.get(node).join(nodes.get(0).address());
     return Mesh.get(node).address();

@@ -140,7 +140,7 @@ class RestartedControlPlaneIT {
           .bind(new InetSocketAddress("127.0.0.1", hostPort))
           .setOption(StandardSocketOptions.SO_REUSEADDR, false);
       system = startSystem("store");
-      assertThat(system.stderr().awaitLine("may still be running its ranks"))
+      assertThat(system.stderr().awaitLine("may still be running"))
           .contains("127.0.0.1:" + hostPort, "mesh down");
     }
     RunningMesh.addressOf("host", start("host", "--seed", seed));

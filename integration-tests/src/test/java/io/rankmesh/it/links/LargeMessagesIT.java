@@ -8,8 +8,8 @@ import io.rankmesh.ActorMesh;
 import io.rankmesh.Ask;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.admin.MeshLinks.LinkStats;
 import io.rankmesh.chaos.workload.Blob;
+import io.rankmesh.internal.diagnostics.LinkStats;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.it.Client;
 import io.rankmesh.it.RunningMesh;
@@ -59,8 +59,8 @@ class LargeMessagesIT {
   }
 
   @Test
-  @DisplayName("large spawn parameters, casts and scatters arrive intact and in order")
-  void spawnsCastsAndScatters() {
+  @DisplayName("large spawn parameters and casts arrive intact and in order")
+  void spawnsAndCasts() {
     Blob parameters = Blob.random(20 * MB);
     Blob large = Blob.random(25 * MB);
     Blob small = Blob.random(10);
@@ -69,7 +69,8 @@ class LargeMessagesIT {
     ActorMesh<Message> stores = spawn(parameters);
     stores.cast(new Put(large));
     stores.cast(new Put(small));
-    stores.scatter(rank -> new Put(own.get(rank)));
+    stores.at(0).cast(new Put(own.get(0)));
+    stores.at(1).cast(new Put(own.get(1)));
 
     assertReceived(stores.at(0), List.of(parameters, large, small, own.get(0)));
     assertReceived(stores.at(1), List.of(parameters, large, small, own.get(1)));

@@ -6,11 +6,11 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.admin.MeshLinks.LinkStats;
 import io.rankmesh.agent.ProcAgent;
 import io.rankmesh.chaos.workload.Blob;
+import io.rankmesh.internal.diagnostics.LinkStats;
+import io.rankmesh.internal.launch.NodeConfig;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcMode;
@@ -18,19 +18,20 @@ import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.WallClock;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
 import io.rankmesh.protocol.proc.MeshAgentMessage.ConfigureReply;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.WorldId;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +69,7 @@ final class TrialNode {
     system =
         ActorSystem.create(
             Behaviors.empty(),
-            NodeConfig.SYSTEM_NAME,
+            Addresses.SYSTEM_NAME,
             NodeConfig.detached()
                 .withAddress(hostAndPort[0], Integer.parseInt(hostAndPort[1]))
                 .over(
@@ -180,7 +181,7 @@ final class TrialNode {
   }
 
   private void reach(String receiver) {
-    String path = "akka://" + NodeConfig.SYSTEM_NAME + "@" + receiver + "/system/" + AGENT;
+    String path = "akka://" + Addresses.SYSTEM_NAME + "@" + receiver + "/system/" + AGENT;
     CompletableFuture<ConfigureReply> configured = new CompletableFuture<>();
     ActorRef<ConfigureReply> reply =
         system.systemActorOf(

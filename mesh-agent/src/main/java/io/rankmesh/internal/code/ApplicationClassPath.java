@@ -1,6 +1,6 @@
 package io.rankmesh.internal.code;
 
-import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.admin.CodeJar;
 import io.rankmesh.internal.shell.NestedJars;
 import java.io.File;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
-import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.admin.CodeJar;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.protocol.CodeMessage;
 import io.rankmesh.internal.protocol.CodeMessage.Kept;
@@ -73,8 +73,8 @@ public final class CodeAgent {
    * deleted until {@link Release}.
    *
    * @param user identifies the user of the jars. A new request of the same user replaces the old
-   *     one. The jars of a {@link WorldId} may be the only copies, so they survive a deletion of
-   *     the cache.
+   *     one. If the user is a {@link WorldId}, these jars may be the only copies, so they are kept
+   *     open and can be restored if the cache is deleted.
    * @param progress periodically receives a progress message during the download
    * @param files completed with the files in the same order, or failed with an {@link IOException}
    */

@@ -3,8 +3,8 @@ package io.rankmesh.internal.code;
 import akka.actor.ActorSystem;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import com.typesafe.config.Config;
+import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.Environment.CodeJar;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -2,7 +2,7 @@ package io.rankmesh.internal.code;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.admin.CodeJar;
 import io.rankmesh.internal.error.FileErrors;
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.FileInputStream;

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.code;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.admin.CodeJar;
 import io.rankmesh.internal.protocol.CodeMessage;
 import io.rankmesh.internal.protocol.CodeMessage.Piece;
 import io.rankmesh.internal.wire.TypedSelection;
@@ -80,8 +80,8 @@ final class Download {
   }
 
   /**
-   * Handles the reply of a source that does not have the jar. Tries each source once between
-   * checks.
+   * Handles a source's reply that it does not have the jar, by asking the next source. Once all
+   * sources have refused, the download waits for the next progress check.
    */
   void refused(String why, int keepers) {
     problem = why;

@@ -1,9 +1,9 @@
 package io.rankmesh.internal.code;
 
-import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.admin.CodeJar;
 import io.rankmesh.internal.error.FileErrors;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

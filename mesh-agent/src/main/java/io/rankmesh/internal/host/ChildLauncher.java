@@ -7,8 +7,8 @@ import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import com.typesafe.config.Config;
+import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.Environment.CodeJar;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
@@ -50,15 +50,15 @@ import io.rankmesh.internal.subprocess.environment.ProgramEnvironment;
 import io.rankmesh.internal.subprocess.pipes.ProcessOutput;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.HostReport.ProcLoading;
 import io.rankmesh.protocol.system.HostReport.ProcWarning;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -305,9 +305,9 @@ final class ChildLauncher {
   }
 
   /**
-   * Completes with the exit to report, which blames the host if a JVM exited before joining and the
-   * host is broken. First warns of killed orphans, because clients may stop listening after the
-   * exit.
+   * Returns the exit to report for a process. If a JVM has exited before joining and the host turns
+   * out to be broken, the exit blames the host. Any warning about killed orphan processes is sent
+   * first, because clients may stop listening after the exit.
    */
   private CompletionStage<ProcExit> exitOf(ProcIncarnation proc, ChildProcess process) {
     return process
@@ -472,7 +472,9 @@ final class ChildLauncher {
                     allocation.jvms(),
                     Runtime.getRuntime().availableProcessors())
                 .command(world.options(), variables));
-    if (!JvmOptions.in(variables).contains(TMPDIR_OPTION)) { // a later option would override it
+    // Pass on TMPDIR only if the JVM options in the environment don't set the temporary
+    // directory, because an option on the command line would override theirs.
+    if (!JvmOptions.in(variables).contains(TMPDIR_OPTION)) {
       Map<String, String> all = new HashMap<>(UserEnvironment.variables());
       all.putAll(variables);
       TemporaryFiles.chosenBy(all).ifPresent(path -> command.add(1, TMPDIR_OPTION + path));

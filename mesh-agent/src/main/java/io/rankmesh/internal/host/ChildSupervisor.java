@@ -4,11 +4,11 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.Environment.Exec;
-import io.rankmesh.admin.Inspection.ChildState;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
-import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.diagnostics.ChildState;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.host.HostAgentCommand.ChildExited;
 import io.rankmesh.internal.host.HostAgentCommand.ChildLaunched;
@@ -31,26 +31,26 @@ import io.rankmesh.internal.proc.MemberSetup;
 import io.rankmesh.internal.subprocess.ChildProcess;
 import io.rankmesh.internal.subprocess.LeasePeriod;
 import io.rankmesh.internal.time.Timers;
-import io.rankmesh.protocol.ProtocolMessage.Ack;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.Ack;
+import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.InputWritten;
-import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostMessage.ProcReady;
 import io.rankmesh.protocol.host.HostMessage.SpawnProc;
 import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
 import io.rankmesh.protocol.host.HostMessage.StopProcs;
 import io.rankmesh.protocol.host.HostMessage.TerminateProcs;
 import io.rankmesh.protocol.host.HostMessage.WriteInput;
+import io.rankmesh.protocol.host.ProcIncarnations;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
+import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.protocol.system.HostReport.ProcsExited;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,9 +92,9 @@ public final class ChildSupervisor {
   private final HostedServices services;
 
   /**
-   * The procs of services whose actors have not all terminated, each with its exit if the host has
-   * abandoned it. That exit is not reported yet, because a blocked member would then run beside its
-   * successor.
+   * The procs of services that still have running actors. If the host has given up waiting for one
+   * of these procs, its exit is stored here and reported later. Otherwise the rank could restart
+   * while its blocked member is still running.
    */
   private final Map<ProcIncarnation, Optional<Exited>> members = new HashMap<>();
 
@@ -355,6 +355,9 @@ public final class ChildSupervisor {
       launcher.releasePermit(ready.proc());
       rejoins.onJoined(ready.proc(), ready.agent(), ready.epoch());
       monitor.joined(ready.proc());
+      if (rejoins.mustRejoin(ready.proc())) { // the control plane must time it from now on
+        reportStart(ready.proc(), table.find(ready.proc()).orElseThrow().pid());
+      }
     }
     ready.replyTo().tell(new Ack());
   }
@@ -390,7 +393,10 @@ public final class ChildSupervisor {
     table.procs().forEach(proc -> stopper.stop(proc, reason));
   }
 
-  /** Returns the procs that have not exited, and the abandoned ones whose member is blocked. */
+  /**
+   * Returns the procs that may still run code: those that have not exited, and procs of services
+   * that the host has given up on but whose member is still blocked.
+   */
   public List<ProcIncarnation> mayBeRunning() {
     return Stream.concat(table.procs().stream(), members.keySet().stream()).distinct().toList();
   }
@@ -467,7 +473,9 @@ public final class ChildSupervisor {
   }
 
   private void reportStart(ProcIncarnation proc, long pid) {
-    controlPlane.tell(new ProcStarted(proc.proc(), proc.incarnation(), setup.node(), pid));
+    controlPlane.tell(
+        new ProcStarted(
+            proc.proc(), proc.incarnation(), setup.node(), pid, rejoins.mustRejoin(proc)));
   }
 
   /** Reports the procs of a JVM in one message, so that they are also restarted together. */

@@ -8,22 +8,22 @@ import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.proc.EpochGuard;
+import io.rankmesh.internal.protocol.JoinLocalReply;
 import io.rankmesh.internal.protocol.MessageAdapters;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.Timers;
+import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.ProtocolMessage.Ack;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
-import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.HostReport;
+import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.protocol.system.SystemMessage.JoinLocal;
-import io.rankmesh.protocol.system.SystemMessage.JoinLocalReply;
-import io.rankmesh.protocol.system.SystemMessage.JoinReply;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcAddress;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -68,7 +68,7 @@ public final class ControlPlaneBatcher {
   /** Another control plane has taken over. */
   public record TakenOver(Epoch epoch) implements Command {}
 
-  /** The host has left its mesh, whose epochs no longer count. */
+  /** The host has left its mesh, so the epochs of that mesh must be forgotten. */
   public record MeshChanged() implements Command {}
 
   /**
@@ -327,7 +327,10 @@ public final class ControlPlaneBatcher {
     return new JoinReply.Refused(own, epoch);
   }
 
-  /** Forwards a reply to the proc. Drops duplicates and replies to any start but the latest. */
+  /**
+   * Forwards the control plane's reply to a proc's request to join. Ignores the reply if the proc
+   * already has one, or has restarted since it asked.
+   */
   private void sendReply(ProcIncarnation proc, JoinReply reply) {
     forget(proc.proc(), proc.incarnation()).ifPresent(join -> join.replyTo().tell(reply));
   }

@@ -8,7 +8,7 @@ import io.rankmesh.internal.subprocess.pipes.OutputSink;
 import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.HostId;
-import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.Incarnation;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;

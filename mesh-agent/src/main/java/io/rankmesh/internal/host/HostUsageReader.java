@@ -1,7 +1,7 @@
 package io.rankmesh.internal.host;
 
 import akka.actor.typed.ActorSystem;
-import io.rankmesh.admin.Inspection.ChildState;
+import io.rankmesh.internal.diagnostics.ChildState;
 import io.rankmesh.internal.host.core.Child;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.usage.UsageSampler;

@@ -11,12 +11,12 @@ import io.rankmesh.internal.host.Preparations.Task;
 import io.rankmesh.internal.host.core.StartFailures;
 import io.rankmesh.internal.proc.MemberSetup;
 import io.rankmesh.internal.proc.MemberSetup.State;
+import io.rankmesh.internal.protocol.ServiceLayout;
+import io.rankmesh.internal.protocol.ServiceReport;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.ServiceLayout;
-import io.rankmesh.protocol.host.ServiceReport;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -72,8 +72,8 @@ public final class HostedServices {
   }
 
   /**
-   * Returns the setup for the member of a new proc, which keeps its prepared value until {@link
-   * #onTerminated}.
+   * Returns what a new proc needs to run its service's member; empty if its world is not a service
+   * of this host. The value from the rank's preparation is kept until {@link #onTerminated}.
    */
   Optional<MemberSetup<?>> start(ProcIncarnation proc) {
     return of(proc.proc()).map(service -> service.start(proc));
@@ -97,18 +97,24 @@ public final class HostedServices {
         .collect(Collectors.toMap(service -> service.spec.id(), Service::report));
   }
 
-  /** Cancels the preparations for which there is no proc, because the host is shutting down. */
+  /**
+   * Cancels the preparations of ranks that have no proc here yet, because the host is shutting
+   * down.
+   */
   public void expectNoRanks() {
     services.values().forEach(service -> service.expect(RankSet.none()));
   }
 
-  /** Closes all values after the host's procs have terminated. */
+  /**
+   * Closes the values that the preparations have returned. Called after the host's procs have
+   * terminated.
+   */
   public void close() {
     expectNoRanks();
     services.values().forEach(service -> service.used.values().forEach(preparations::release));
   }
 
-  /** Completes when the values that are no longer needed are closed. Thread-safe. */
+  /** Completes when the prepared values that are no longer needed have been closed. Thread-safe. */
   public CompletableFuture<Done> whenClosed() {
     return preparations.whenClosed();
   }

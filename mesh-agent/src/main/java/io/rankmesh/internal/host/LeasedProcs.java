@@ -11,7 +11,7 @@ import io.rankmesh.internal.subprocess.LeasePeriod;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.system.HostReport.ProcLoading;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -84,7 +84,7 @@ final class LeasedProcs {
   /** Completes when an added proc may run: immediately, or later in the host's agent. */
   synchronized CompletableFuture<LeasePeriod> admit(ProcIncarnation proc) {
     CompletableFuture<LeasePeriod> admission = new CompletableFuture<>();
-    if (procs.contains(proc)) { // otherwise, it was stopped in the meantime
+    if (procs.contains(proc)) { // a proc that is missing here has been stopped since it was added
       held()
           .ifPresentOrElse(period -> admit(proc, period, admission), () -> defer(proc, admission));
     }
@@ -138,6 +138,9 @@ final class LeasedProcs {
     List<ProcIncarnation> expired =
         admitted.keySet().stream().filter(proc -> admitted.get(proc) == period).toList();
     expired.forEach(kill);
+    if (expired.isEmpty()) {
+      return;
+    }
     LOG.warn(
         "host on {}: its lease has expired, because it was paused or cut off from the cluster;"
             + " killing the ranks that may be restarted elsewhere ({} in all)",

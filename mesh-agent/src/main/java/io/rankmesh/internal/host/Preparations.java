@@ -64,8 +64,9 @@ final class Preparations {
   }
 
   /**
-   * Lets a task pass those of planned moves, because its rank is down. If those take all places, it
-   * gets an extra one.
+   * Moves a waiting preparation ahead of those for planned moves, because its rank is down. If
+   * planned moves already use the maximum number of concurrent preparations, it may run in addition
+   * to them.
    */
   synchronized void prioritize(Task task) {
     task.isUrgent = true;
@@ -74,7 +75,10 @@ final class Preparations {
     }
   }
 
-  /** Cancels a task, or closes its value. Further calls have no effect. */
+  /**
+   * Cancels a preparation or, if it has finished, closes the value that it has returned. Further
+   * calls have no effect.
+   */
   synchronized void release(Task task) {
     if (!task.isReleased) {
       task.isReleased = true;

@@ -9,7 +9,7 @@ import io.rankmesh.internal.subprocess.ChildProcess;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.system.HostReport.ProcResponsiveness;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -5,7 +5,7 @@ import io.rankmesh.agent.HostAgent;
 import io.rankmesh.internal.host.core.Child;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.subprocess.ChildProcess;
-import io.rankmesh.protocol.ProtocolMessage.Ack;
+import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.host.HostMessage.SignalProcs;
 import java.io.IOException;
 import java.util.LinkedHashMap;

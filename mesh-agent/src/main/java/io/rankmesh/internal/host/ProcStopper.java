@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
-import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.agent.ProcAgent;
 import io.rankmesh.internal.host.HostAgentCommand.KillDue;
 import io.rankmesh.internal.host.HostAgentCommand.StopDue;
@@ -18,7 +18,7 @@ import io.rankmesh.internal.time.Timers;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -51,8 +51,8 @@ public final class ProcStopper {
   private final Map<ProcIncarnation, Stop> stops = new HashMap<>();
 
   /**
-   * For each proc that is stopped with its host, after an exception or for a hang, a function that
-   * adds this cause to its exit.
+   * For each proc that is being stopped because its host shuts down or its job hangs, or whose
+   * program has just printed an exception: a function that adds this cause to the proc's exit.
    */
   private final Map<ProcIncarnation, UnaryOperator<ProcExit>> causes = new HashMap<>();
 
@@ -291,7 +291,10 @@ public final class ProcStopper {
     }
   }
 
-  /** Forgets a proc. Returns its exit, which is not clean for a program that was preempted. */
+  /**
+   * Forgets a proc that has exited, and returns the exit to report. A program that the host has
+   * stopped while its world continues is reported as preempted, even if it has exited cleanly.
+   */
   ProcExit exited(ProcIncarnation proc, ProcExit seen) {
     Stop stop = stops.remove(proc);
     UnaryOperator<ProcExit> cause = causes.remove(proc);

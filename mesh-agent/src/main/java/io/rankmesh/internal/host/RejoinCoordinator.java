@@ -6,7 +6,7 @@ import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -51,6 +51,11 @@ public final class RejoinCoordinator {
   /** Returns the agent of a proc that has joined. */
   Optional<ActorRef<ProcMessage>> agent(ProcIncarnation proc) {
     return Optional.ofNullable(joined.get(proc)).map(Joined::agent);
+  }
+
+  /** Returns whether a proc has joined an earlier control plane, but not yet the newest. */
+  boolean mustRejoin(ProcIncarnation proc) {
+    return joined.containsKey(proc) && joined.get(proc).epoch().compareTo(newest) < 0;
   }
 
   /** Returns the epoch of the newest known control plane. */

@@ -3,10 +3,10 @@ package io.rankmesh.internal.host;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.os.PortReservation;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
-import io.rankmesh.protocol.host.HostMessage.FindPortReply;
+import io.rankmesh.internal.protocol.FindPortReply;
+import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostMessage.SpawnProc;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -60,7 +60,10 @@ public final class RendezvousPorts implements AutoCloseable {
     return new FindPortReply.Refused(new Refusal("host on " + node, reason, next));
   }
 
-  /** Passes the offered port to the incarnation of rank 0 that must open it. */
+  /**
+   * When rank 0 of a world is spawned here, assigns the world's reserved port to that incarnation,
+   * so that the reservation lasts until it exits.
+   */
   public void onSpawn(SpawnProc spawn) {
     WorldId world = spawn.procs().world();
     if (spawn.group().isEmpty() || !spawn.procs().ranks().contains(0)) {

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.link;
 
-import io.rankmesh.actor.Ports.CastPoint;
+import io.rankmesh.actor.CastPoint;
 import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.topology.Labels;
 import java.util.Optional;

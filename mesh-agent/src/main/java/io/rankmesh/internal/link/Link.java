@@ -13,7 +13,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.SenderTerminated;
-import io.rankmesh.admin.MeshLinks.LinkStats;
+import io.rankmesh.internal.diagnostics.LinkStats;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.Outgoing;
@@ -97,8 +97,9 @@ public final class Link {
   }
 
   /**
-   * Returns the key of the queue whose limits apply to a message. The key is normally the
-   * destination port. All replies share one port, so their key is the node and the sender.
+   * Returns the key under which a message counts towards the limits per receiver. That is normally
+   * its destination port. All replies go to the same port, so they are counted per destination node
+   * and sending actor instead.
    */
   private Object queueOf(Outgoing message) {
     return message.target().isForReplies()

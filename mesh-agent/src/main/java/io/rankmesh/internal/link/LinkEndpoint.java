@@ -50,7 +50,10 @@ final class LinkEndpoint {
   private final Map<Long, Peer> peers = new HashMap<>(); // by the unique id of their node
   private final Set<Peer> busy = new HashSet<>();
 
-  /** The last epoch of each node whose receiver was discarded with unconfirmed state. */
+  /**
+   * For each sending node whose receiver was discarded while outcomes were unconfirmed, the link's
+   * last epoch. Frames of that or an earlier epoch are refused.
+   */
   private final Map<Long, Long> forgotten = new HashMap<>();
 
   private Optional<Exit> exit = Optional.empty();
@@ -253,7 +256,8 @@ final class LinkEndpoint {
       if (ack != null) {
         peer.send(ack);
       }
-    } catch (RuntimeException e) { // no valid sender causes this, so the state is unreliable
+    } catch (RuntimeException e) {
+      // A correct sender never causes an exception, so the receiver's state can't be trusted.
       LOG.error("the link from {} has failed, and its messages are returned", peer.address, e);
       forget(peer);
       return;

@@ -13,10 +13,10 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.protocol.ControlTransport;
+import io.rankmesh.internal.protocol.ReturnedMessage;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.protocol.routing.ReturnedMessage;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -47,8 +47,8 @@ public final class LinkTransport implements ControlTransport, Extension {
   private final Executor serializers;
 
   /**
-   * The last message to each recipient, by its path and uid, while it is in transit. The next one
-   * waits for it.
+   * The most recent message to each recipient, while it is in transit. The next message to that
+   * recipient waits for it, to keep their order. The key is the recipient's path and uid.
    */
   private final Map<String, Transfer> latest = new ConcurrentHashMap<>();
 

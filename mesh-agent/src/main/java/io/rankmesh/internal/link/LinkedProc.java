@@ -2,9 +2,9 @@ package io.rankmesh.internal.link;
 
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.core.InboundPort;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
 import java.util.Optional;
 
 /** A proc of this node, as links see it. Implementations are thread-safe. */
@@ -19,7 +19,10 @@ public interface LinkedProc {
   /** Returns why the port does not exist: the shortest part of its name that is missing. */
   FailureCause missing(PortId port);
 
-  /** Returns why an open port refuses messages during a planned stop; otherwise empty. */
+  /**
+   * Returns the reason for refusing messages to a port that is still open while its proc stops for
+   * a planned restart or move; empty if the port accepts messages.
+   */
   default Optional<FailureCause> refusal(PortId port) {
     return Optional.empty();
   }

@@ -31,7 +31,10 @@ final class RemoteEndpoint {
   private final akka.actor.ActorRef identityTo;
   private @Nullable ActorRef<FrameMessage> endpoint;
 
-  /** The first frame since the last ack. A newly found endpoint gets it without a probe's delay. */
+  /**
+   * The first frame that was sent since the last ack. It is sent again as soon as a new endpoint is
+   * found, so that the link need not wait for its next probe.
+   */
   private @Nullable Frame unanswered;
 
   RemoteEndpoint(

@@ -2,7 +2,7 @@ package io.rankmesh.internal.messaging;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.admin.WorldStacks.AskProgress;
+import io.rankmesh.internal.diagnostics.AskProgress;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.MessageEnvelope;

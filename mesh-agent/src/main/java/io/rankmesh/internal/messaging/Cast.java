@@ -7,13 +7,13 @@ import io.rankmesh.internal.link.UndeliveredLog;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.SendMemory;
 import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.protocol.ReturnedMessage;
 import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
 import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
 import java.util.ArrayList;
@@ -177,7 +177,8 @@ public final class Cast {
                   listener)
               : envelopes.get(0).copyFor(target));
     }
-    // A waiting message lets go of its object, because the limits on memory count only payloads.
+    // A message that has to wait keeps only its serialized form, because the memory limits count
+    // only serialized bytes.
     return router
         .outbox()
         .post(receivers, located.locations(), positions, envelopes, this::bodyOn, onOtherNode);

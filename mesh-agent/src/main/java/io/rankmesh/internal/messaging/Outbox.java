@@ -11,9 +11,9 @@ import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.messaging.Directory.Location;
 import io.rankmesh.internal.messaging.Directory.Location.Running;
+import io.rankmesh.internal.protocol.ReturnedMessage;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.routing.MessageBody;
-import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -66,7 +66,10 @@ public final class Outbox {
   private final AtomicLong ticks = new AtomicLong();
   private volatile boolean isClosed;
 
-  /** The directory tells the members of successive worlds with the same name apart. */
+  /**
+   * Identifies the queue of a member. It includes the directory, so that a later world of the same
+   * name gets queues of its own.
+   */
   private record Key(Directory directory, ActorId member) {}
 
   /** Adapts a message to the node of its receiver. May run code of the application. */
@@ -125,7 +128,11 @@ public final class Outbox {
     return receipts;
   }
 
-  /** Only a restartable member gets a queue. One that is left over is used, to keep the order. */
+  /**
+   * Returns the queue for messages to a member, or null if it has none. A queue is created only for
+   * a member that may be restarted, but an existing queue is always used, so that messages keep
+   * their order.
+   */
   private @Nullable Member queueOf(Receivers receivers, int position, Location location) {
     if (!location.mayComeBack() && members.isEmpty()) {
       return null;
@@ -199,9 +206,9 @@ public final class Outbox {
   }
 
   /**
-   * Returns whether this is the first small message of its class to a member on this node. It is
-   * treated like one that has waited, and so is deserialized: a test on one node then finds a class
-   * that can't be.
+   * Returns whether a small message to a member on this node must be delivered as a deserialized
+   * copy, because this node has never deserialized its class. A test on a single node then notices
+   * a class that can't be deserialized.
    */
   private boolean needsCopy(Outgoing message, Location location) {
     return location instanceof Running proc

@@ -5,7 +5,7 @@ import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.link.PendingOutcomes;
 import io.rankmesh.internal.link.core.Outgoing;
-import io.rankmesh.protocol.routing.ReturnedMessage;
+import io.rankmesh.internal.protocol.ReturnedMessage;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;

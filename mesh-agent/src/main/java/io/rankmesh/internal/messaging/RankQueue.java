@@ -37,9 +37,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RankQueue<E extends RankQueue.Entry> {
   /**
-   * The most messages in flight to a member that its proc restarts. So few don't queue in their
-   * link, where they could outlast that restart and overtake refused ones. An owner needs no such
-   * window, because its request to restart a member follows its messages in the link.
+   * The maximum number of messages in flight to a member that its own proc restarts. More could
+   * queue in the link until after the restart, and then overtake earlier messages that were
+   * refused. A member that its owner restarts needs no limit, because the owner's restart request
+   * travels behind the messages in the same link.
    */
   static final int WINDOW = 1024;
 
@@ -66,7 +67,9 @@ final class RankQueue<E extends RankQueue.Entry> {
 
   /** A message and the state of its latest attempt. */
   static class Entry {
-    /** Completes with the last proc that the message is sent to, once no retry can follow. */
+    /**
+     * Completes when the message will not be sent again, with the proc to which it was last sent.
+     */
     final CompletableFuture<Running> bound = new CompletableFuture<>();
 
     final long postedAt;
@@ -78,7 +81,10 @@ final class RankQueue<E extends RankQueue.Entry> {
     boolean wasRefused;
     @Nullable Runnable onRefused; // null after a withdrawal, because it may refer to the whole ask
 
-    /** Messages from this number on were posted later, and must not overtake this one. */
+    /**
+     * The sequence number of the first message that was posted after the call that posted this one
+     * had ended. Messages from that number on must not overtake this one.
+     */
     volatile long firstSuccessor = Long.MAX_VALUE;
 
     Entry(Outgoing message, long now) {
@@ -185,7 +191,8 @@ final class RankQueue<E extends RankQueue.Entry> {
       stall(now);
       setRefusing(!(next instanceof Running));
       if (inFlight.isEmpty() && next instanceof Running to && to.restart() != Restart.BY_PROC) {
-        stalledSince = OptionalLong.empty(); // an owner knows that its member has started
+        // The owner restarts this member itself, and so knows that it is running.
+        stalledSince = OptionalLong.empty();
       }
     }
     if (next instanceof Location.Gone gone) {
@@ -289,7 +296,8 @@ final class RankQueue<E extends RankQueue.Entry> {
   /** Returns whether a message was certainly not delivered, and a later attempt may succeed. */
   private static boolean isTemporary(FailureCause why, Restart restart) {
     if (why instanceof FailureCause.NoSuchName missing) {
-      // A proc names the actor after a normal stop, and itself when it is ending.
+      // The missing name is that of the actor if it has stopped normally, and that of the proc if
+      // the whole proc is stopping.
       boolean hasStopped = missing.name().actor().isPresent();
       return !hasStopped || restart == Restart.BY_PROC;
     }
@@ -370,7 +378,10 @@ final class RankQueue<E extends RankQueue.Entry> {
     return !waiting.isEmpty() || (isStalled() && !isEmpty());
   }
 
-  /** Returns whether a message from before this time is still open, and its rank has a host. */
+  /**
+   * Returns whether a message that was posted at or before this time still has no outcome. Returns
+   * false if no host is left that could start the member.
+   */
   boolean expectsOutcomeFrom(long time) {
     return !location.equals(new Location.ComingBack(false))
         && Stream.concat(inFlight.stream().limit(1), waiting.stream().limit(1))

@@ -5,8 +5,9 @@ import java.util.function.LongConsumer;
 /** Lets an ask follow one request that it has given to the {@link Outbox}. Thread-safe. */
 public interface Receipt {
   /**
-   * Calls an action once the request can reach only one incarnation of its rank, which then owes
-   * the reply. The action gets the number of that incarnation, on any thread, and must not block.
+   * Calls an action when it is certain which incarnation of the rank has to reply, because the
+   * request will not be resent to another one. The action gets the number of that incarnation, on
+   * any thread, and must not block.
    */
   void whenBound(LongConsumer action);
 
@@ -16,7 +17,10 @@ public interface Receipt {
    */
   default void whenRefused(Runnable action) {}
 
-  /** Returns whether a member that can come back is known to have begun the request. */
+  /**
+   * Returns whether the member is known to have begun handling the request. This is tracked only
+   * for members that may be restarted.
+   */
   default boolean hasBegun() {
     return false;
   }

@@ -28,8 +28,8 @@ public record Receivers(
     AtomicReference<Located> cache) {
 
   /**
-   * The locations in one version of the directory. A stream of casts would spend half its time on
-   * finding them.
+   * The cached locations of the receivers, valid for one version of the directory. Without this
+   * cache, a stream of casts would spend half its time looking them up.
    */
   record Located(Optional<?> version, List<Location> locations, List<Target> targets) {}
 

@@ -45,7 +45,8 @@ public final class ReplyRefs {
     this.provider = system.provider();
     this.directory = provider.tempContainer().path().child(NAME);
     this.namePrefix = Long.toHexString(system.uid()) + "-";
-    // Outside /temp, because Akka does not cache the references that it resolves there.
+    // The placeholder's path is outside /temp, because Akka resolves paths under /temp again each
+    // time instead of caching them.
     this.placeholder = functionRef(provider.rootPath().child("system").child(NAME));
     provider.registerTempActor(new Parent(), directory);
   }
@@ -76,8 +77,8 @@ public final class ReplyRefs {
    * @param node {@code akka://mesh@host:port}
    */
   public <T> ActorRef<T> refOn(String node, String name) {
-    // Akka caches a string that it resolves in the calling thread, which then keeps the
-    // ActorSystem.
+    // Resolve a path instead of a string. Akka caches resolved strings per thread, so the calling
+    // thread would keep the ActorSystem from being garbage-collected.
     ActorPath path = ActorPaths.fromString(node + directory.child(name).toStringWithoutAddress());
     return Adapter.toTyped(provider.resolveActorRef(path));
   }

@@ -44,7 +44,8 @@ public final class OomKills {
   }
 
   /**
-   * Returns whether an OOM kill accounts for a process's death by SIGKILL.
+   * Returns whether a process that has died of SIGKILL was probably killed by the OOM killer: the
+   * kernel has counted a kill since its start that no other process has been matched with.
    *
    * @param before the number of kills when the process was started
    */

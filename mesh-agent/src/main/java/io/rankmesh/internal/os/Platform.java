@@ -10,9 +10,9 @@ public final class Platform {
   public static final boolean IS_WINDOWS = System.getProperty("os.name").startsWith("Windows");
 
   /**
-   * A file name that tells this machine from others that share its file systems, such as {@code
-   * node7-1f03a2bc}. Cloned machines differ only in their name, and unnamed ones only in their id.
-   * It is the same on all systems without {@code /proc}.
+   * A name for this machine, such as {@code node7-1f03a2bc}, for use in file names on shared file
+   * systems. It combines the host name and the machine id, because cloned machines share the id and
+   * unnamed ones share the host name. All systems without {@code /proc} get the same name.
    */
   public static final String MACHINE =
       "%s-%08x"

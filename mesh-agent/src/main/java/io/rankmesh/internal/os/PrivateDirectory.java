@@ -95,8 +95,8 @@ public final class PrivateDirectory {
   }
 
   /**
-   * Like {@link #create}, for a directory that may be in the user's cache. That cache can be in
-   * {@code /tmp}, where another user can take its name after a deletion.
+   * Like {@link #create}, but also checks the user's cache directory if the new directory is inside
+   * it. The cache may be in {@code /tmp}, where another user could recreate it after a deletion.
    */
   public static void createCache(Path directory) throws IOException {
     if (directory.startsWith(ofUserCache())) {
@@ -140,7 +140,10 @@ public final class PrivateDirectory {
     restrict(path, "rwx------");
   }
 
-  /** Removes the permissions of other users from a file that they don't have for a directory. */
+  /**
+   * Restricts a file's permissions, so that other users have no more access to it than they have to
+   * the given directory.
+   */
   public static void restrictTo(Path directory, Path file) throws IOException {
     restrict(file, ofParent(directory.resolve(file.getFileName())));
   }
@@ -230,7 +233,8 @@ public final class PrivateDirectory {
 
   /**
    * Locks a directory that only this machine uses, even if its file system has no working locks.
-   * The lock file names the process that holds it, which must have exited before another one can.
+   * The lock file records the process that holds the lock, and another process can take the lock
+   * only after that one has exited.
    */
   public static Optional<Lock> claim(Path directory) throws IOException {
     return lock(directory, PrivateDirectory::signIfAbandoned);

@@ -49,12 +49,18 @@ public final class Processes {
     return " " + ProcessState.link(ProcessHandle.current().pid(), "ns/pid").orElse("");
   }
 
-  /** Returns whether a result of {@link #identityOf} is from another namespace of process ids. */
+  /**
+   * Returns whether the process with this {@link #identityOf identity} is in another PID namespace,
+   * such as that of another container, so that this JVM can't look it up.
+   */
   static boolean isHidden(String identity) {
     return !identity.isEmpty() && !identity.endsWith(namespace());
   }
 
-  /** Returns whether a result of {@link #identityOf} is that of another running process. */
+  /**
+   * Returns whether the process with this {@link #identityOf identity} is still running, and is not
+   * this JVM.
+   */
   static boolean isOtherRunning(String identity) {
     return identity.matches("\\d{1,18} .*")
         && ProcessHandle.of(Long.parseLong(identity.substring(0, identity.indexOf(' '))))

@@ -30,16 +30,19 @@ public record MemberSetup<M>(
     record Loading() implements State {}
 
     /**
-     * It has started, and handles messages.
+     * The member has started, and handles messages.
      *
      * @param isSettled false for the first seconds, in which an asynchronous start may still fail
      */
     record Serving(boolean isSettled) implements State {}
 
-    /** It can't start, or keeps failing right after its start. */
+    /** The member can't start, or keeps failing right after its start. */
     record Failing(String error) implements State {}
 
-    /** It should have stopped, but is blocked in the described handler. */
+    /**
+     * The member should have stopped, but is blocked in the handler that {@code activity}
+     * describes.
+     */
     record Stuck(String activity) implements State {}
   }
 }

@@ -5,10 +5,10 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.protocol.ReturnedMessage;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.routing.ReturnedMessage;
-import io.rankmesh.protocol.system.SystemMessage.JoinReply;
+import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +31,10 @@ public sealed interface ProcAgentCommand extends DeadLetterSuppression {
   /** The member of a service has been prepared, or the backoff after its termination is over. */
   record StartMember() implements ProcAgentCommand {}
 
-  /** The member of a service has neither started nor terminated for a while. */
+  /**
+   * Timer: the member of a service has been running, or trying to restart, for the whole settling
+   * time of a few seconds.
+   */
   record MemberSettled() implements ProcAgentCommand {}
 
   /** It is time to log how many exceptions of a service's member were left out of the log. */
@@ -49,7 +52,10 @@ public sealed interface ProcAgentCommand extends DeadLetterSuppression {
   /** The timeout of a request to stop an actor has expired. */
   record StopTimeout(StopRequest request) implements ProcAgentCommand {}
 
-  /** An actor that was interrupted for this request has had its time to stop. */
+  /**
+   * Timer: an actor was interrupted because it did not stop in time for this request, and the abort
+   * timeout has now expired too.
+   */
   record AbortTimeout(StopRequest request) implements ProcAgentCommand {}
 
   /** A request to stop an actor; the number distinguishes equal requests. */
@@ -87,16 +93,24 @@ public sealed interface ProcAgentCommand extends DeadLetterSuppression {
    */
   record MailboxTimeout() implements ProcAgentCommand {}
 
-  /** In a planned stop, the member of a service has had as long as a leaving host would give it. */
+  /**
+   * Timer: in a planned stop, the member of a service has used up the grace period that it would
+   * get if its host were shutting down.
+   */
   record MemberStopTimeout(Duration after) implements ProcAgentCommand {}
 
   /** The time for all actors of a stopping proc has expired. */
   record ProcStopTimeout(Duration after) implements ProcAgentCommand {}
 
-  /** The proc's interrupted actors have had their time to stop. */
+  /**
+   * Timer: the actors of a stopping proc were interrupted, and the abort timeout has now expired.
+   */
   record ProcAbortTimeout() implements ProcAgentCommand {}
 
-  /** The actors of a stopping proc have stopped, and their last messages may have been sent. */
+  /**
+   * Timer: a stopping proc whose actors have all stopped checks again whether their last messages
+   * have been sent, so that it can exit.
+   */
   record CheckStopped() implements ProcAgentCommand {}
 
   /** Another proc of this shared JVM has terminated. */

@@ -45,7 +45,7 @@ public final class NativeText {
     for (int i = 0; i < decoded.length; i++) {
       byte[] bytes = words.get(Math.max(0, first + i)).getBytes(ISO_8859_1);
       if (!new String(bytes, LOCALE).equals(decoded[i])) {
-        return decoded; // they are from an argument file
+        return decoded; // the arguments came from an argument file, not from the command line
       }
       exact[i] = decode(bytes, LOCALE);
     }

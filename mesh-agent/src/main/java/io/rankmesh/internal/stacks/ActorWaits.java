@@ -2,10 +2,10 @@ package io.rankmesh.internal.stacks;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldStacks.Activity;
-import io.rankmesh.admin.WorldStacks.AskProgress;
-import io.rankmesh.admin.WorldStacks.RankActivity;
+import io.rankmesh.internal.diagnostics.Activity;
+import io.rankmesh.internal.diagnostics.AskProgress;
+import io.rankmesh.internal.diagnostics.RankActivity;
+import io.rankmesh.internal.diagnostics.WorldStacks;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -128,7 +128,10 @@ public final class ActorWaits {
     return peers;
   }
 
-  /** Separates ranks with the same activity by whether they wait, and what for. */
+  /**
+   * Splits a report entry, whose ranks all show the same activity, into one entry for each group of
+   * ranks that wait, or are waited for, in the same way.
+   */
   Stream<RankActivity> separate(RankActivity one) {
     if (awaited.isEmpty() && peers.isEmpty()) {
       return Stream.of(one);

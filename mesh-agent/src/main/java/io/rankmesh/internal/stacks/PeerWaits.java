@@ -2,10 +2,10 @@ package io.rankmesh.internal.stacks;
 
 import io.rankmesh.actor.ActorRuntime.PeerWait;
 import io.rankmesh.actor.ActorRuntime.PeerWait.Collective;
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldStacks.Activity;
-import io.rankmesh.admin.WorldStacks.ActorProgress;
-import io.rankmesh.admin.WorldStacks.RankActivity;
+import io.rankmesh.internal.diagnostics.Activity;
+import io.rankmesh.internal.diagnostics.ActorProgress;
+import io.rankmesh.internal.diagnostics.RankActivity;
+import io.rankmesh.internal.diagnostics.WorldStacks;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -120,8 +120,8 @@ public final class PeerWaits {
   }
 
   /**
-   * Returns the actors that an entry stands for. A rank that is dead or unresponsive stands for its
-   * actors that peers wait for.
+   * Returns the actors that a report entry describes. For a dead or unresponsive rank, these are
+   * the actors on that rank for which peers are waiting.
    */
   Stream<ActorId> actors(RankActivity one) {
     return one.ranks().stream().boxed().flatMap(rank -> actors(one.activity(), rank));
@@ -136,7 +136,10 @@ public final class PeerWaits {
         : Stream.of();
   }
 
-  /** Returns entries for the awaited actors that no entry stands for, because they are gone. */
+  /**
+   * Returns additional report entries for actors that peers wait for, but that no entry describes
+   * because they no longer exist.
+   */
   Stream<RankActivity> missingFrom(List<RankActivity> activities) {
     Set<ActorId> missing = new HashSet<>(awaitedFor.keySet());
     if (!missing.isEmpty()) {
@@ -156,8 +159,9 @@ public final class PeerWaits {
   }
 
   /**
-   * Returns what the ranks of an entry must have in common. Their calls may differ in numbers and
-   * groups, so that a ring or a grid of ranks remains one entry.
+   * Returns a key that describes how a rank waits or is waited for. Only ranks with equal keys
+   * share a report entry. The key leaves out the numbers and groups of their calls, so that a ring
+   * or a grid of ranks remains one entry.
    */
   Object role(Activity activity, int rank) {
     List<ActorId> actors = actors(activity, rank).toList();

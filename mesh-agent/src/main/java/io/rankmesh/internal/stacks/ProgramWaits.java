@@ -1,9 +1,9 @@
 package io.rankmesh.internal.stacks;
 
-import io.rankmesh.admin.WorldStacks.Activity;
-import io.rankmesh.admin.WorldStacks.Activity.Stack;
-import io.rankmesh.admin.WorldStacks.Activity.State;
-import io.rankmesh.admin.WorldStacks.RankActivity;
+import io.rankmesh.internal.diagnostics.Activity;
+import io.rankmesh.internal.diagnostics.Activity.Stack;
+import io.rankmesh.internal.diagnostics.Activity.State;
+import io.rankmesh.internal.diagnostics.RankActivity;
 import io.rankmesh.topology.RankSet;
 import java.util.Comparator;
 import java.util.List;

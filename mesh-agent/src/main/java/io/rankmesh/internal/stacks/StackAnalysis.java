@@ -1,10 +1,10 @@
 package io.rankmesh.internal.stacks;
 
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldStacks.Activity;
-import io.rankmesh.admin.WorldStacks.ActorProgress;
-import io.rankmesh.admin.WorldStacks.AskProgress;
-import io.rankmesh.admin.WorldStacks.RankActivity;
+import io.rankmesh.internal.diagnostics.Activity;
+import io.rankmesh.internal.diagnostics.ActorProgress;
+import io.rankmesh.internal.diagnostics.AskProgress;
+import io.rankmesh.internal.diagnostics.RankActivity;
+import io.rankmesh.internal.diagnostics.WorldStacks;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -67,8 +67,8 @@ public final class StackAnalysis {
   }
 
   /**
-   * Returns the activities of a merged report as they are shown. The states of programs only serve
-   * to find the ranks that others wait for, so all other equal stacks become one activity.
+   * Returns the entries of a merged report for display. Programs with equal stacks are combined
+   * into one entry whatever their state or last output, except for those that other ranks wait for.
    */
   public static List<RankActivity> shown(WorldStacks stacks) {
     ProgramWaits programs = new ProgramWaits(stacks.activities());
@@ -110,7 +110,10 @@ public final class StackAnalysis {
         .toList();
   }
 
-  /** Returns whether peers wait for these ranks, which wait for nobody. */
+  /**
+   * Returns whether peers are waiting for these ranks while the ranks themselves are not waiting
+   * for anyone.
+   */
   private static boolean holdsUpPeers(RankActivity one, ActorWaits waits) {
     return !waits.peers().awaitedFor(one).isZero() && !waits.isWaiting(one);
   }
@@ -133,10 +136,10 @@ public final class StackAnalysis {
   }
 
   /**
-   * Returns the activities of a minority of ranks that may hold up the others, because they have
-   * lasted 10 s or longer or have a long queue, and those of ranks that peers have been waiting for
-   * as long, or that {@linkplain ProgramWaits programs wait for}. Ranks that only wait for another
-   * rank are omitted.
+   * Returns the activities that may hold up the world: those of ranks that peers have awaited for
+   * 10 s or longer, those that {@linkplain ProgramWaits programs wait for}, and those of a minority
+   * of ranks that need attention, for example because they have lasted 10 s or have a long mailbox.
+   * Ranks that wait for another rank are omitted, unless they are deadlocked.
    */
   public static List<RankActivity> outliers(WorldStacks stacks) {
     int all = ranks(stacks.activities());
@@ -261,10 +264,10 @@ public final class StackAnalysis {
   }
 
   /**
-   * Returns what ranks must have in common to be merged. Mailboxes are similar if their lengths
-   * have the same number of digits. Output may differ in its numbers, and entirely if the stacks
-   * are equal. The frames of actors that work through a long mailbox may differ, as may the details
-   * of tasks.
+   * Returns the key by which the activities of ranks are merged into one entry. The key ignores the
+   * numbers in a program's last line of output, or the whole line if its stack is known. It also
+   * ignores the stack of an actor that is working through a long mailbox, and the details of tasks.
+   * Long mailboxes match if their lengths have the same number of digits.
    */
   private static Object key(RankActivity one) {
     Activity kind = one.activity();

@@ -153,9 +153,9 @@ final class ChildGuard implements AutoCloseable {
   }
 
   /**
-   * Switches to another guard. If the old one has died, its watchdog has enforced the deadline
-   * until now. It is killed once a guard has lasted, which one does not while it can't start a
-   * watchdog.
+   * Replaces the current guard process. If the old guard has died, its watchdog process still
+   * enforces the lease's deadline. That watchdog is killed only after the new guard has run for a
+   * while, because a guard that can't start its own watchdog exits early.
    */
   private void replaceBy(Optional<GuardProcess> next) {
     expired = hasExpired();

@@ -40,7 +40,10 @@ final class GuardProcess {
    */
   private static final int MAX_QUEUED_LINES = 100_000;
 
-  /** Longer than the time between renewals, which therefore never wait for a new thread. */
+  /**
+   * How long the thread that writes to the guard may be idle before it ends. This exceeds the
+   * interval between lease renewals, so that a renewal never has to wait for a new thread.
+   */
   private static final Duration WRITER_IDLE = Duration.ofMinutes(1);
 
   private final String mark = UUID.randomUUID().toString();

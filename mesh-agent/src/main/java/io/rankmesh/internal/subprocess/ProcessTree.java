@@ -60,8 +60,9 @@ final class ProcessTree {
   }
 
   /**
-   * Returns the process group, and the processes outside it. A signal for a group does not miss a
-   * child that is being forked, and does not reach one that a signal handler starts.
+   * Returns the IDs to signal: the root's process group, as a negated ID, and each descendant
+   * outside that group. Signalling the group as a whole also reaches a child that is just being
+   * forked, but not one that a signal handler starts afterwards.
    */
   private List<Long> targets(List<ProcessHandle> descendants) {
     List<Long> targets = new ArrayList<>();

@@ -3,7 +3,7 @@ package io.rankmesh.internal.code;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.admin.CodeJar;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;

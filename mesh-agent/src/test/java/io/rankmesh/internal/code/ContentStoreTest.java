@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.admin.CodeJar;
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,9 +2,9 @@ package io.rankmesh.internal.code;
 
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.admin.CodeJar;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.rankmesh.admin.RankOutput;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +35,8 @@ class ExecProcsTest extends HostTest {
 
     ProcStarted started = host.starts.receiveMessage();
     assertThat(started)
-        .isEqualTo(new ProcStarted(TRAIN.proc(0), TestHost.START, TestHost.NODE, started.pid()));
+        .isEqualTo(
+            new ProcStarted(TRAIN.proc(0), TestHost.START, TestHost.NODE, started.pid(), false));
     assertThat(started.pid()).isNotEqualTo(ProcessHandle.current().pid());
     host.exits.expectMessage(TestHost.exited(TRAIN.proc(0), new Exited(3), "oops"));
     assertThat(host.procs()).isEmpty();

@@ -26,7 +26,7 @@ import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.Processes;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

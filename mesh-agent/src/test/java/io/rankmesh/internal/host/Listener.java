@@ -3,7 +3,7 @@ package io.rankmesh.internal.host;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.protocol.ProtocolMessage.Ack;
+import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.system.HostReport.AckRequested;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcLoading;

@@ -5,20 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.typed.ActorRefResolver;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
-import io.rankmesh.admin.ShutdownReport.ProcTermination;
-import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
+import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
-import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
+import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
+import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage.Join;
-import io.rankmesh.protocol.system.SystemMessage.JoinReply;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcAddress;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
@@ -62,7 +62,7 @@ class LocalProcsTest extends HostTest {
     assertThat(joins).extracting(Join::agent).doesNotHaveDuplicates();
     for (int rank = 0; rank < 3; rank++) {
       host.starts.expectMessage(
-          new ProcStarted(TRAIN.proc(rank), TestHost.START, TestHost.NODE, PID));
+          new ProcStarted(TRAIN.proc(rank), TestHost.START, TestHost.NODE, PID, false));
     }
   }
 
@@ -108,7 +108,7 @@ class LocalProcsTest extends HostTest {
         .containsExactly(TestHost.proc(TRAIN, 0), TestHost.proc(TRAIN, 1), TestHost.proc(TRAIN, 2));
     for (int rank = 0; rank < 3; rank++) {
       host.starts.expectMessage(
-          new ProcStarted(TRAIN.proc(rank), TestHost.START, TestHost.NODE, PID));
+          new ProcStarted(TRAIN.proc(rank), TestHost.START, TestHost.NODE, PID, false));
     }
     host.starts.expectNoMessage(Duration.ZERO);
   }

@@ -11,21 +11,21 @@ import io.rankmesh.admin.ProcExit.Outcome.Abandoned;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.NotStarted;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
-import io.rankmesh.admin.ShutdownReport.ProcTermination;
-import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostMessage.HostStopResult;
-import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
+import io.rankmesh.protocol.host.HostStopResult;
+import io.rankmesh.protocol.host.ProcIncarnations;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.io.IOException;
@@ -62,7 +62,8 @@ class NewerIncarnationsTest extends HostTest {
 
     ProcStarted newer = host.starts.receiveMessage();
     assertThat(older.isAlive()).isFalse();
-    assertThat(newer).isEqualTo(new ProcStarted(TRAIN.proc(0), NEXT, TestHost.NODE, newer.pid()));
+    assertThat(newer)
+        .isEqualTo(new ProcStarted(TRAIN.proc(0), NEXT, TestHost.NODE, newer.pid(), false));
     host.exits.expectMessage(TestHost.exited(TRAIN.proc(0), new Signaled(signal)));
     assertThat(host.procs()).containsExactly(incarnation(NEXT));
   }

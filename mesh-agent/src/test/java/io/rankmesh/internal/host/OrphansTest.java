@@ -5,7 +5,7 @@ import static io.rankmesh.internal.host.TestHost.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Environment;
-import io.rankmesh.protocol.host.HostMessage.OutputSelection;
+import io.rankmesh.internal.protocol.OutputSelection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.rankmesh.internal.host;
 
-import static io.rankmesh.admin.WorldUsage.Measure.CPU;
-import static io.rankmesh.admin.WorldUsage.Measure.GC;
-import static io.rankmesh.admin.WorldUsage.Measure.HEAP;
-import static io.rankmesh.admin.WorldUsage.Measure.MEMORY;
-import static io.rankmesh.admin.WorldUsage.Measure.TRAFFIC;
-import static io.rankmesh.admin.WorldUsage.Measure.WAIT;
+import static io.rankmesh.internal.diagnostics.WorldUsage.Measure.CPU;
+import static io.rankmesh.internal.diagnostics.WorldUsage.Measure.GC;
+import static io.rankmesh.internal.diagnostics.WorldUsage.Measure.HEAP;
+import static io.rankmesh.internal.diagnostics.WorldUsage.Measure.MEMORY;
+import static io.rankmesh.internal.diagnostics.WorldUsage.Measure.TRAFFIC;
+import static io.rankmesh.internal.diagnostics.WorldUsage.Measure.WAIT;
 import static io.rankmesh.internal.host.TestHost.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,8 +17,8 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorRuntime;
 import io.rankmesh.actor.ActorRuntime.PeerProgress;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.WorldUsage.Measure;
-import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
 import io.rankmesh.internal.host.usage.UsageSampler;
 import io.rankmesh.internal.host.usage.UsageSampler.Procs;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
-import io.rankmesh.admin.Inspection.ChildState;
-import io.rankmesh.admin.Inspection.HostProcs.HostProc;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
-import io.rankmesh.admin.ShutdownReport.ProcTermination;
-import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
-import io.rankmesh.protocol.host.HostMessage.HostStopResult;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
+import io.rankmesh.internal.diagnostics.ChildState;
+import io.rankmesh.internal.diagnostics.HostProcs.HostProc;
+import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;

@@ -11,14 +11,15 @@ import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcMessage.JoinAgain;
+import io.rankmesh.protocol.system.HostReport.ProcStarted;
+import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage.Join;
-import io.rankmesh.protocol.system.SystemMessage.JoinReply;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
@@ -138,6 +139,39 @@ class TakeoverTest {
 
     first.expectNoMessage(Duration.ZERO);
     second.expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
+  @DisplayName(
+      "SA-19: the host tells a new control plane which procs have joined only an older one")
+  void reportsTheProcsThatMustRejoin() {
+    bothJoined();
+    assertThat(host.starts.receiveSeveralMessages(2)).noneMatch(ProcStarted::mustRejoin);
+    host.spawn(TestHost.neverReady(), TRAIN, 2);
+    host.starts.receiveMessage();
+    host.announce(NEW);
+    host.ready(SECOND, NEW, second.getRef());
+
+    host.spawn(NEW, TestHost.neverReady(), TRAIN, 0, 1, 2);
+
+    assertThat(host.starts.receiveSeveralMessages(3))
+        .filteredOn(ProcStarted::mustRejoin)
+        .map(ProcStarted::proc)
+        .containsExactly(FIRST.proc());
+  }
+
+  @Test
+  @DisplayName("SA-19: the host also reports a join of an older control plane that it learns late")
+  void reportsALateJoinOfAnOlderControlPlane() {
+    host.spawn(TestHost.neverReady(), TRAIN, 0);
+    long pid = host.starts.receiveMessage().pid();
+    host.announce(NEW);
+
+    host.ready(FIRST, OLD, first.getRef());
+
+    assertThat(host.starts.receiveMessage())
+        .returns(true, ProcStarted::mustRejoin)
+        .returns(pid, ProcStarted::pid);
   }
 
   @Test

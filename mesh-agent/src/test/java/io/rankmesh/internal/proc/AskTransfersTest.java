@@ -9,7 +9,7 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.internal.link.FailingLinks;
 import io.rankmesh.internal.proc.TestCaster.Answers;
-import io.rankmesh.protocol.routing.AskFailure;
+import io.rankmesh.internal.protocol.AskFailure;
 import io.rankmesh.testing.Waiting;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;

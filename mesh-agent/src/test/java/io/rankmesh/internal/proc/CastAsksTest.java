@@ -8,7 +8,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.internal.proc.TestCaster.Answers;
-import io.rankmesh.protocol.routing.AskFailure;
+import io.rankmesh.internal.protocol.AskFailure;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import java.util.SortedMap;

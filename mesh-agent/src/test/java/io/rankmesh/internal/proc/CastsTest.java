@@ -12,7 +12,7 @@ import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.FailureCause.StaleIncarnation;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.UndeliverableException;
-import io.rankmesh.admin.MeshLinks.LinkStats;
+import io.rankmesh.internal.diagnostics.LinkStats;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.proc.CastWorld.Heard;
 import io.rankmesh.testing.Defect;

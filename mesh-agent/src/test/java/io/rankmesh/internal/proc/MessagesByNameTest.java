@@ -10,7 +10,7 @@ import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.FailureCause.Overflow;
 import io.rankmesh.actor.FailureCause.StaleIncarnation;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.admin.MeshLinks.LinkStats;
+import io.rankmesh.internal.diagnostics.LinkStats;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;

@@ -18,14 +18,15 @@ import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
 import io.rankmesh.protocol.proc.MeshAgentMessage.ConfigureReply;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.SystemMessage.JoinReply;
+import io.rankmesh.testing.Probes;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.PortId;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -173,6 +174,39 @@ class ResolvingTest {
   }
 
   @Test
+  @DisplayName("RT-4: envelopes leave only after Configure, even if their address is known")
+  void envelopesLeaveOnlyAfterConfigure() {
+    NodeProc waiting = new NodeProc(here, world + "[2]", ProcMode.CONFIGURED, 1);
+    waiting.hears(far);
+    near.hears(far);
+    ProcClient client = waiting.client();
+    client.send(port, "1");
+    client.send(port, "2");
+    waiting.settle();
+    near.client().send(port, "sent later over the same link");
+    expect("sent later over the same link");
+
+    configure(waiting, Map.of());
+
+    expect("1", "2");
+    Probes.expectEmpty(texts);
+  }
+
+  @Test
+  @DisplayName("RT-1: envelopes sent after Configure go directly to an address that it has given")
+  void envelopesAfterConfigureAreSentDirectly() {
+    NodeProc configured = new NodeProc(here, world + "[2]", ProcMode.CONFIGURED, 1);
+    configure(configured, Map.of(far.id, far.address().address()));
+    ProcClient client = configured.client();
+
+    client.send(port, "3");
+    client.send(port, "4");
+
+    expect("3", "4");
+    Probes.expectEmpty(texts, configured.system);
+  }
+
+  @Test
   @DisplayName("RT-4: envelopes sent before Configure are delivered in order, before later ones")
   void envelopesQueueBeforeConfigure() {
     NodeProc waiting = new NodeProc(here, world + "[2]", ProcMode.CONFIGURED, 1);
@@ -185,6 +219,7 @@ class ResolvingTest {
     client.send(port, "8");
 
     expect("5", "6", "7", "8");
+    Probes.expectEmpty(texts);
   }
 
   @Test

@@ -2,12 +2,12 @@ package io.rankmesh.internal.stacks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldStacks.Activity;
-import io.rankmesh.admin.WorldStacks.Activity.Actor;
-import io.rankmesh.admin.WorldStacks.Activity.State;
-import io.rankmesh.admin.WorldStacks.AskProgress;
-import io.rankmesh.admin.WorldStacks.RankActivity;
+import io.rankmesh.internal.diagnostics.Activity;
+import io.rankmesh.internal.diagnostics.Activity.Actor;
+import io.rankmesh.internal.diagnostics.Activity.State;
+import io.rankmesh.internal.diagnostics.AskProgress;
+import io.rankmesh.internal.diagnostics.RankActivity;
+import io.rankmesh.internal.diagnostics.WorldStacks;
 import io.rankmesh.internal.stacks.StackAnalysis.SlowestRank;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;

@@ -17,11 +17,12 @@ import akka.remote.artery.tcp.ConfigSSLEngineProvider;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
-import io.rankmesh.MeshProgram;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.TlsKeys;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.internal.launch.MeshProgram;
+import io.rankmesh.internal.launch.NodeConfig;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.io.BufferedReader;
@@ -70,7 +71,7 @@ class ManagementBootstrapperTest {
     ManagementBootstrapper bootstrapper = new ManagementBootstrapper();
     int port = ReservedPorts.next();
     Config config = bootstrapper.configure(config(MeshRoles.SYSTEM, port, MANAGEMENT_PORT - port));
-    controlPlane = ActorSystem.create(Behaviors.empty(), NodeConfig.SYSTEM_NAME, config);
+    controlPlane = ActorSystem.create(Behaviors.empty(), Addresses.SYSTEM_NAME, config);
     bootstrapper.start(controlPlane, false);
   }
 

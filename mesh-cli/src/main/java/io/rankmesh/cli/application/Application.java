@@ -1,7 +1,7 @@
 package io.rankmesh.cli.application;
 
-import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.internal.error.FileErrors;
+import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,8 +29,9 @@ public record Application(List<Path> classPath, String mainClass) {
   private static final List<BuildTool> BUILD_TOOLS = List.of(new Maven(), new Gradle());
 
   /**
-   * System property with the private directory in which bin/mesh has an application built, by a JVM
-   * of its own. The JVM that then runs it has the property too.
+   * System property with the private directory in which the application is built. The script
+   * bin/mesh starts one JVM to build the application and another to run it, and sets this property
+   * for both.
    */
   private static final String BUILD = "mesh.run.build";
 
@@ -79,8 +80,8 @@ public record Application(List<Path> classPath, String mainClass) {
   }
 
   /**
-   * Hands the application over to bin/mesh, if that has started this JVM only to build it. Writes
-   * the options with which another JVM runs it, as an argument file, and returns whether it has.
+   * If bin/mesh has started this JVM only to build the application, writes its class path and main
+   * class to an argument file for the JVM that will run it. Returns whether the file was written.
    */
   public boolean handOver() throws IOException {
     boolean isBuilding = System.getProperty(BUILD) != null && System.getProperty(MAIN) == null;

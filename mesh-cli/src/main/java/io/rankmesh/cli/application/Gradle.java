@@ -49,7 +49,7 @@ final class Gradle extends BuildTool {
           "--quiet",
           "--console=plain",
           "--no-daemon",
-          "-Pkotlin.compiler.execution.strategy=in-process", // or Kotlin leaves its own daemon
+          "-Pkotlin.compiler.execution.strategy=in-process", // leaves no Kotlin daemon running
           "--no-configure-on-demand",
           "--init-script=" + script,
           "meshRunClassPath");

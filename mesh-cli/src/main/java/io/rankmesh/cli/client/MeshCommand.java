@@ -122,7 +122,7 @@ public abstract class MeshCommand implements Callable<Integer> {
   /** Prints a line to stderr. */
   protected final void log(String text) {
     PrintWriter err = spec.commandLine().getErr();
-    err.println(Words.printable(text)); // may quote a rank
+    err.println(Words.printable(text)); // a rank's text may contain control characters
     err.flush();
   }
 

@@ -26,7 +26,8 @@ public final class OutputWatch implements AutoCloseable {
     String untilThisJvmExits = "--pid=" + ProcessHandle.current().pid();
     List<String> command = List.of("tail", "-f", untilThisJvmExits, "/dev/null");
     try {
-      // Tail alone would take this JVM for alive while it is a zombie, and keep the pipe open.
+      // Tie tail to this thread. With --pid alone, tail would keep the pipe open for as long as
+      // this JVM is a zombie process.
       Process process =
           new ProcessBuilder(ShellCommand.tiedToThisThread(command))
               .redirectOutput(Redirect.INHERIT)

@@ -3,9 +3,9 @@ package io.rankmesh.cli.inspect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rankmesh.admin.RankOutput;
-import io.rankmesh.admin.RankOutput.LineDecoder;
 import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.cli.output.StandardStream;
+import io.rankmesh.internal.os.LineDecoder;
 import io.rankmesh.internal.view.JsonWriter;
 import io.rankmesh.internal.view.LogLine;
 import io.rankmesh.internal.view.Words;

@@ -1,10 +1,10 @@
 package io.rankmesh.cli.inspect;
 
 import io.rankmesh.MeshException;
-import io.rankmesh.admin.MeshLinks;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
+import io.rankmesh.internal.diagnostics.MeshLinks;
 import io.rankmesh.internal.view.LinksView;
 import io.rankmesh.internal.view.TextRenderer;
 import java.util.List;

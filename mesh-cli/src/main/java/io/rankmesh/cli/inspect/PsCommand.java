@@ -1,14 +1,14 @@
 package io.rankmesh.cli.inspect;
 
 import io.rankmesh.Mesh;
-import io.rankmesh.admin.Inspection;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.options.Arguments;
+import io.rankmesh.internal.diagnostics.Inspection;
+import io.rankmesh.internal.diagnostics.WorldUsage;
 import io.rankmesh.internal.view.OverviewReader;
 import io.rankmesh.internal.view.ProcsView;
 import io.rankmesh.internal.view.TextRenderer;

@@ -88,7 +88,7 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
   private static void limitLevels(LoggerContext logback) {
     logback
         .getLogger("akka.io.TcpListener")
-        .setLevel(Level.OFF); // the programs report a port in use
+        .setLevel(Level.OFF); // the commands report a port in use themselves
     limit(logback, AKKA + ".management", AKKA_LEVEL, Level.OFF); // it would log each failed probe
     limit(logback, AKKA, AKKA_LEVEL, Level.ERROR);
     MESH.forEach(name -> limit(logback, name, MESH_LEVEL, Level.WARN));

@@ -10,7 +10,8 @@ import java.util.Map;
 /**
  * The directory of a control plane node below the user's state directory, {@code
  * ~/.local/state/rankmesh/10.0.0.1_25520}. A node that restarts at the same address finds its state
- * there. The name of a loopback address includes the machine, which may share its home directory.
+ * there. For a loopback address, the directory's name also identifies the machine, because several
+ * machines may share one home directory.
  */
 final class StateDirectory {
   private StateDirectory() {}

@@ -2,8 +2,8 @@ package io.rankmesh.cli.options;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.NodeConfig;
-import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
+import io.rankmesh.internal.launch.NodeConfig;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.view.Measures;
 import io.rankmesh.topology.HostId;
@@ -31,7 +31,7 @@ public final class Arguments {
 
   /** Address of a control plane on this machine with the default port. */
   public static final String DEFAULT_SEED =
-      "akka://" + NodeConfig.SYSTEM_NAME + "@127.0.0.1:" + DEFAULT_PORT;
+      "akka://" + Addresses.SYSTEM_NAME + "@127.0.0.1:" + DEFAULT_PORT;
 
   /** Help text of a parameter that selects ranks. */
   public static final String RANKS =
@@ -148,7 +148,7 @@ public final class Arguments {
     public String convert(String text) {
       String node =
           Addresses.node(
-              text.contains("://") ? text : "akka://" + NodeConfig.SYSTEM_NAME + "@" + text);
+              text.contains("://") ? text : "akka://" + Addresses.SYSTEM_NAME + "@" + text);
       require(isNode(node), "look like 127.0.0.1:25520 or " + DEFAULT_SEED, text);
       return node;
     }

@@ -1,7 +1,7 @@
 package io.rankmesh.cli.options;
 
-import io.rankmesh.NodeConfig;
 import io.rankmesh.TlsKeys;
+import io.rankmesh.internal.launch.NodeConfig;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;

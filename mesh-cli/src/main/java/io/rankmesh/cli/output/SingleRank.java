@@ -2,7 +2,10 @@ package io.rankmesh.cli.output;
 
 import java.io.IOException;
 
-/** The layout for a single rank: its bytes at once, without waiting for the ends of lines. */
+/**
+ * The layout for the output of a single rank. Writes bytes as soon as they arrive, without waiting
+ * for the end of a line.
+ */
 final class SingleRank implements Layout {
   private final LineWriter writer;
   private final boolean hasPrefixes;

@@ -78,7 +78,8 @@ public enum StandardStream {
             flush();
           }
         };
-    // A subclass would write a line and its end separately, and a rank's line could come between.
+    // Use a plain PrintStream. A subclass would write a line and its newline separately, and a
+    // rank's output could come between the two.
     return new PrintStream(unclosable, true, charset);
   }
 

@@ -51,7 +51,10 @@ public final class Driver implements Workload {
   /** How long a thread may outlive the main method before the command names it. */
   private static final Duration AFTER_MAIN = Duration.ofSeconds(5);
 
-  /** The driver whose main method is due, once its command has returned. */
+  /**
+   * The driver that a command has prepared. {@code callMainIfDue} calls its main method after the
+   * command has returned.
+   */
   private static Optional<Driver> pending = Optional.empty();
 
   private final Application application;
@@ -122,7 +125,9 @@ public final class Driver implements Workload {
       application.callMain(arguments);
     } catch (Throwable e) {
       if (isExiting) {
-        return; // the stop of the worlds has failed a call, which a plain JVM would just abandon
+        // The JVM is exiting, and stopping the worlds has made a call in main fail. Ignore the
+        // exception: a plain JVM would exit without reporting one.
+        return;
       }
       code = code == ExitCode.OK ? ExitCode.SOFTWARE : code; // unless a signal is ending the JVM
       throw e;

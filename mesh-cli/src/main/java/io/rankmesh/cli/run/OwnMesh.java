@@ -2,13 +2,13 @@ package io.rankmesh.cli.run;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.LocalMesh;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
 import io.rankmesh.MeshSetup;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.TlsOptions;
+import io.rankmesh.internal.launch.LocalMesh;
+import io.rankmesh.internal.settings.Addresses;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -67,7 +67,7 @@ final class OwnMesh implements RunMesh {
   }
 
   private String address() {
-    return "akka://" + NodeConfig.SYSTEM_NAME + "@127.0.0.1:" + port.number();
+    return "akka://" + Addresses.SYSTEM_NAME + "@127.0.0.1:" + port.number();
   }
 
   @Override

@@ -158,8 +158,9 @@ final class ProgramJob implements Workload {
   }
 
   /**
-   * The hosts enforce the grace period, unless the control plane has not stored the stop by its
-   * end. The time counts from the control plane's first reply, so a takeover does not shorten it.
+   * Returns true if the control plane has still not recorded the stop after the grace period. Once
+   * it has, the hosts enforce the grace period themselves. The wait starts at the control plane's
+   * first reply, so a takeover does not shorten it.
    */
   @Override
   public CompletableFuture<Boolean> isOverdue(@Nullable Mesh mesh, JobWorlds worlds) {

@@ -5,8 +5,8 @@ import io.rankmesh.Restarts;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
+import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.RankFailure;
-import io.rankmesh.admin.ShutdownReport.ProcTermination;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.internal.concurrent.Background;
@@ -203,7 +203,7 @@ final class RankFailures {
     if (!joined.add(proc)) {
       restarted.add(proc);
     }
-    completed.remove(proc); // a joint restart includes completed ranks
+    completed.remove(proc); // restarting all ranks also reruns completed ones
     if (!lost.remove(proc)) {
       return;
     }

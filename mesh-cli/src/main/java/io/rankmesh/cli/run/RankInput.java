@@ -61,8 +61,9 @@ record RankInput(Mesh mesh, SnapshotFilter world, ProcId proc, CompletableFuture
   }
 
   /**
-   * Reads at least one byte, also from a non-blocking descriptor. A background job leaves the
-   * terminal to the shell until it is in the foreground.
+   * Reads at least one byte, also from a non-blocking descriptor. While this command runs in the
+   * background of a shell, waits instead of reading, because a read from the terminal would suspend
+   * it.
    *
    * @return false at the end of the input
    */

@@ -50,7 +50,10 @@ final class Run {
    */
   private static final Duration DUPLICATE_SIGNAL = Duration.ofMillis(100);
 
-  /** How long the stacks may delay the stop at the time limit, as they do if the heap is short. */
+  /**
+   * How long a job that has reached its time limit waits for its stack traces before it is stopped.
+   * Collecting them is slow if the heap is nearly full.
+   */
   private static final Duration STACKS_TIMEOUT = Duration.ofSeconds(15);
 
   /** How long Ctrl-Z waits for the hosts. */

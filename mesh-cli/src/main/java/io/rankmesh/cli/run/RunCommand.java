@@ -3,7 +3,6 @@ package io.rankmesh.cli.run;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.cli.application.Application;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.HttpOptions;
@@ -12,6 +11,7 @@ import io.rankmesh.cli.options.ProgramOptions;
 import io.rankmesh.cli.options.RecoveryOptions;
 import io.rankmesh.cli.output.OutputOptions;
 import io.rankmesh.cli.output.OutputPrinter;
+import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.topology.Shape;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -250,7 +250,11 @@ public final class RunCommand implements Callable<Integer> {
         .getConfig("mesh.client");
   }
 
-  /** Returns how to get the mesh, with the system properties that a driver has set by then. */
+  /**
+   * Returns a supplier of the mesh for this run: a running mesh if the options name one, or else a
+   * new one in this JVM. The supplier reads the system properties when it is called, so it sees
+   * those that the driver has set.
+   */
   private Supplier<RunMesh> mesh(
       Config ofDriver, Config settings, JobWorlds worlds, OutputPrinter printer) {
     boolean isShared = node.namesMesh();

@@ -31,7 +31,10 @@ record StopRequest(Optional<String> reason, int exitCode, boolean isSignal) {
     return new StopRequest(Optional.of("received " + name), exitCode, true);
   }
 
-  /** Returns whether a process has died of the SIGTERM or SIGKILL of a stop. */
+  /**
+   * Returns whether a process has died of the SIGTERM or SIGKILL of a stop, or was stopped by its
+   * host just after it had printed an exception.
+   */
   static boolean explains(Outcome outcome) {
     return outcome instanceof Outcome.Failing
         || (outcome instanceof Outcome.Signaled by && (by.signal() == 15 || by.signal() == 9));

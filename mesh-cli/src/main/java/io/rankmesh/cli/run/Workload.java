@@ -42,7 +42,10 @@ sealed interface Workload extends AutoCloseable permits ProgramJob, Driver {
   /** Prints the stacks of the part of the job that is not a rank, at the time limit. */
   default void reportStacks() {}
 
-  /** Returns why the worlds count as failed after this exit code, unless their ranks show it. */
+  /**
+   * Returns the reason with which to mark the job's worlds as failed, after the job has failed with
+   * this exit code. Empty if the exits of its ranks already show the failure.
+   */
   default Optional<String> failureOfWorlds(int exitCode) {
     return Optional.empty();
   }
@@ -50,7 +53,10 @@ sealed interface Workload extends AutoCloseable permits ProgramJob, Driver {
   /** Returns whether the job fails if output of this rank is missing. Call it after the exit. */
   boolean needsOutputOf(ProcId rank);
 
-  /** Gives up the part of the job that is not a rank, when the ranks are killed. */
+  /**
+   * Called when the ranks are killed. Stops waiting for the part of the job that runs outside them,
+   * such as a driver.
+   */
   default void kill() {}
 
   default void closeMesh(RunMesh where) {

@@ -127,7 +127,7 @@ final class FullScreen implements AutoCloseable {
     int rows = Math.max(1, size.getRows());
     int columns = Math.max(1, size.getColumns());
     display.resize(rows, columns);
-    List<AttributedString> lines = new ArrayList<>(); // the display changes the list
+    List<AttributedString> lines = new ArrayList<>(); // mutable, because JLine's Display changes it
     view.lines(rows, columns).forEach(line -> lines.add(line.columnSubSequence(0, columns)));
     resize(lines, rows);
     synchronized (this) {

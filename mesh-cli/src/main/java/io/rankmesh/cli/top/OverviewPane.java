@@ -1,6 +1,6 @@
 package io.rankmesh.cli.top;
 
-import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
 import io.rankmesh.internal.view.HostView;
 import io.rankmesh.internal.view.Overview;
 import io.rankmesh.internal.view.OverviewText;
@@ -108,7 +108,10 @@ final class OverviewPane {
     }
   }
 
-  /** Selects another rank, those that need attention first; before the first, the whole world. */
+  /**
+   * Moves the selection by {@code by} places through the world's ranks, which are sorted by
+   * urgency. Moving back past the first rank selects the whole world.
+   */
   void moveRank(int by) {
     List<Integer> ranks = world().map(WorldOverview::ranksByUrgency).orElse(List.of());
     int next = rank.map(ranks::indexOf).orElse(-1) + by;

@@ -2,10 +2,10 @@ package io.rankmesh.cli.top;
 
 import io.rankmesh.Mesh;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
 import io.rankmesh.internal.view.MeshReading;
 import io.rankmesh.internal.view.Overview;
 import io.rankmesh.internal.view.OverviewReader;

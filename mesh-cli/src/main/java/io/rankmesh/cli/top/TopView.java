@@ -1,6 +1,6 @@
 package io.rankmesh.cli.top;
 
-import io.rankmesh.admin.MeshCommands;
+import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.internal.view.Overview;
 import io.rankmesh.internal.view.OverviewText;
 import io.rankmesh.topology.ProcId;

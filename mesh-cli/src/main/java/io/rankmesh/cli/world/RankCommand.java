@@ -1,9 +1,9 @@
 package io.rankmesh.cli.world;
 
 import io.rankmesh.Mesh;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;

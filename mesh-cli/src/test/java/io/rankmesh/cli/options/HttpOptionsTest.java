@@ -7,8 +7,9 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.http.MeshHttp;
+import io.rankmesh.internal.launch.NodeConfig;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.testing.Waiting;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,7 @@ class HttpOptionsTest {
     node =
         ActorSystem.create(
             Behaviors.empty(),
-            NodeConfig.SYSTEM_NAME,
+            Addresses.SYSTEM_NAME,
             NodeConfig.withRoles().withAddress("127.0.0.1", 0).over(settings));
   }
 

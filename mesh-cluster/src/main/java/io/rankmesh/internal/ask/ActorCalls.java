@@ -45,7 +45,10 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
     this(world, name, Optional.empty());
   }
 
-  /** Lets the requests to these agents keep their order with the messages to the actors. */
+  /**
+   * Returns these ProcAgents as receivers whose requests, such as a stop, do not overtake earlier
+   * messages to the actors.
+   */
   private Receivers inOrder(Receivers agents) {
     return agents.inLane(Target.lane(world.id(), name));
   }

@@ -26,7 +26,11 @@ public sealed interface AskMessages<M, R> {
   /** Creates and serializes the messages. */
   Prepared prepare(Caller caller);
 
-  /** Returns the request in which a recipient's message depends on its group, not its position. */
+  /**
+   * Returns this request with each message created for the recipient's group instead of its
+   * position. A read uses it to create the messages by shard. A request with one message for all is
+   * unchanged.
+   */
   default AskMessages<M, R> byGroup(IntUnaryOperator groupOf) {
     return this;
   }

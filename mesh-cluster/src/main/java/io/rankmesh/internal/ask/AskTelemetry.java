@@ -68,7 +68,10 @@ public final class AskTelemetry {
     return span.headers();
   }
 
-  /** Records requests. Only a read sends more than once, and then to further replicas. */
+  /**
+   * Records when the requests to these positions were sent. Requests after the first call count as
+   * hedges, because only a replica read sends again.
+   */
   void onSent(int[] positions) {
     long now = System.nanoTime();
     for (int position : positions) {
@@ -81,7 +84,10 @@ public final class AskTelemetry {
     hasSent = true;
   }
 
-  /** Records when a reply has arrived, because it may be read only together with the last one. */
+  /**
+   * Records the arrival time of a rank's reply, for its latency. The reply itself may not be
+   * processed until the last one has arrived.
+   */
   void onArrived(int rank) {
     int position = receivers.position(rank);
     if (position >= 0) {
@@ -120,7 +126,10 @@ public final class AskTelemetry {
     };
   }
 
-  /** Ends the ask before its caller gets the result. The other requests of a read may stay open. */
+  /**
+   * Reports the outcome of the ask, just before its caller gets the result. A replica read may
+   * still have unanswered requests to other replicas.
+   */
   void onResult() {
     span.set("mesh.replies", values);
     span.set("mesh.failures", failures);

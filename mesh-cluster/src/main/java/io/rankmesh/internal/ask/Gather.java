@@ -23,9 +23,9 @@ import io.rankmesh.internal.messaging.Receipt;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.internal.protocol.AskFailure;
 import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.internal.time.AwakeClock;
-import io.rankmesh.protocol.routing.AskFailure;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
 import io.rankmesh.topology.ActorId;
@@ -80,7 +80,10 @@ public final class Gather<R, T> implements WorldWatch.Listener {
 
   private final Queue<MessageEnvelope> unread = new ConcurrentLinkedQueue<>();
 
-  /** How many more replies may wait for the next event, instead of waking a thread each. */
+  /**
+   * How many more replies may be queued unprocessed. They are later processed as one batch, which
+   * avoids waking a thread for each.
+   */
   private final AtomicInteger deferrable = new AtomicInteger();
 
   /** By position; null for a receiver to which nothing was sent. */
@@ -251,7 +254,8 @@ public final class Gather<R, T> implements WorldWatch.Listener {
 
   /**
    * Gives the control plane time to report the loss of a proc, which would explain a failure
-   * better. Unless that loss is certain to come, it is enough to catch up with the control plane.
+   * better. If no such report is expected, waits only until this client's copy of the world is up
+   * to date.
    */
   private void awaitCauses() {
     isAwaitingCauses = true;
@@ -276,7 +280,10 @@ public final class Gather<R, T> implements WorldWatch.Listener {
     change.after().end().ifPresent(this::onTerminated);
   }
 
-  /** Fails a rank whose proc has ended, unless the request can still go to its successor. */
+  /**
+   * Records a failure for a rank whose proc has ended, unless the request can still be delivered to
+   * the rank's next incarnation.
+   */
   private void checkProc(ProcId proc) {
     int position = receivers.position(proc.rank().value());
     if (state.awaits(position) && !ended.isDone()) {

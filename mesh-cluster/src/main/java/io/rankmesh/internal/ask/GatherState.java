@@ -4,14 +4,14 @@ import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.MemberUnavailable;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.messaging.Receivers;
+import io.rankmesh.internal.protocol.AskFailure;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.routing.AskFailure;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
@@ -119,7 +119,9 @@ final class GatherState<R> {
                         && missing.name().actor().isEmpty());
   }
 
-  /** Explains the held-back failures whose procs are now known to have ended. */
+  /**
+   * For each held-back failure whose proc is now known to be lost, records that loss as the cause.
+   */
   void explainLosses(CachedWorld world) {
     heldBack.stream()
         .filter(failure -> world.rank(failure.rank()).loss().isPresent())
@@ -164,7 +166,9 @@ final class GatherState<R> {
     fail(position, cause, name(position) + ": " + cause);
   }
 
-  /** Fails a receiver for which the request has waited until its timeout. */
+  /**
+   * Records a failure for a receiver whose request was still waiting to be sent when it timed out.
+   */
   void onUnsent(int position) {
     String why = receivers.directory().whyUnavailable(receivers.member(position));
     fail(AskFailure.undeliverable(receivers.ranks()[position], new MemberUnavailable(why)));

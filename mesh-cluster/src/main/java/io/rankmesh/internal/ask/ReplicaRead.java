@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureCause;
+import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.internal.replica.ReplicaSet;
-import io.rankmesh.protocol.host.ServiceLayout;
 import io.rankmesh.topology.Slice;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -172,7 +172,10 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
       return Optional.empty();
     }
 
-    /** Prefers the replicas that serve, and among those the ones on nodes that were not asked. */
+    /**
+     * Chooses the next replica to ask. Prefers replicas that are serving, and among them those on
+     * nodes that this read has not tried for the shard.
+     */
     private int choose() {
       List<Integer> serving = untried.stream().filter(this::serves).toList();
       List<Integer> elsewhere = serving.stream().filter(this::isOnAnotherNode).toList();
@@ -190,7 +193,10 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
           .noneMatch(asked -> servingNode.apply(asked.rank).equals(servingNode.apply(rank)));
     }
 
-    /** Decides whether a further replica gets the request, and pays for that if necessary. */
+    /**
+     * Decides whether the replica at this rank may get the request too. If an earlier request is
+     * merely late, the new one is charged to the shard's hedge budget.
+     */
     private boolean mayAsk(int rank) {
       long now = outlet().now();
       Optional<Attempt> awaited =

@@ -7,8 +7,8 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.Environment.CodeJar;
 import io.rankmesh.internal.code.ClassPathJars;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.ManifestClassPath;
@@ -22,8 +22,8 @@ import io.rankmesh.internal.shell.NativeText;
 import io.rankmesh.internal.shell.UserEnvironment;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.internal.wire.TypedSelection;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.topology.WorldUid;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,7 +60,6 @@ public final class CodeUpload {
   private final CompletableFuture<WorldSpec> result;
   private final Set<String> kept = new HashSet<>();
   private List<String> keepers = List.of();
-  private long requestedBytes;
   private long sentBytes;
   private long reportedBytes;
 
@@ -266,10 +265,9 @@ public final class CodeUpload {
         .tell(new CodeMessage.FindKeepers(context.messageAdapter(Keepers.class, Found::new)));
     if (sentBytes > reportedBytes) {
       PROGRESS.info(
-          "world {}: uploading its code to the control plane, {} of {} MB",
+          "world {}: uploading its code to the control plane, {} MB so far",
           spec.id(),
-          sentBytes / MEGABYTE,
-          requestedBytes / MEGABYTE);
+          sentBytes / MEGABYTE);
       reportedBytes = sentBytes;
     }
     return Behaviors.same();
@@ -311,7 +309,6 @@ public final class CodeUpload {
     if (message instanceof CodeMessage.Read read) {
       Piece piece = piece(read);
       read.replyTo().tell(piece);
-      requestedBytes += read.offset() == 0 ? read.jar().bytes() : 0;
       sentBytes += piece.bytes().length;
       awaitProgress();
     }

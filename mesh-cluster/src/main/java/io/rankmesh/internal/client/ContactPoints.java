@@ -15,7 +15,7 @@ import io.rankmesh.internal.membership.ContactList;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.protocol.MessageAdapters;
 import io.rankmesh.internal.settings.MeshProps;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.system.SystemMessage;
 import java.time.Duration;
 import java.time.InstantSource;

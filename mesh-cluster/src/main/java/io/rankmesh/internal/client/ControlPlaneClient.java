@@ -13,38 +13,38 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.FinishedWorld;
-import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldProblems;
-import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.client.RetriedRequest.Request;
 import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.internal.protocol.Change;
+import io.rankmesh.internal.protocol.Change.Generation;
+import io.rankmesh.internal.protocol.Change.Progress;
+import io.rankmesh.internal.protocol.ChangeReply;
+import io.rankmesh.internal.protocol.HistoryQuery;
+import io.rankmesh.internal.protocol.HistoryReply;
 import io.rankmesh.internal.protocol.Timeouts;
+import io.rankmesh.internal.protocol.WorldComparison;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
-import io.rankmesh.protocol.system.Change;
-import io.rankmesh.protocol.system.Change.ChangeReply;
-import io.rankmesh.protocol.system.Change.Generation;
-import io.rankmesh.protocol.system.Change.Progress;
-import io.rankmesh.protocol.system.HistoryQuery;
-import io.rankmesh.protocol.system.HistoryQuery.HistoryReply;
+import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.Recovery;
+import io.rankmesh.protocol.system.StopReply;
+import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.SystemMessage.StopReply;
-import io.rankmesh.protocol.system.SystemMessage.StopScope;
-import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
-import io.rankmesh.protocol.system.SystemMessage.WorldComparison;
+import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
-import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
-import io.rankmesh.protocol.system.WorldRequest.Recovery;
-import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldRef;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
@@ -282,11 +282,11 @@ public final class ControlPlaneClient {
    * Asks the control plane to create a world. Completes when the control plane accepts or refuses
    * the world.
    *
-   * @param owner subscriber whose subscription keeps the world running
+   * @param creator subscriber whose subscription keeps the world running
    */
   public CompletableFuture<UpsertWorldReply> upsert(
-      WorldSpec spec, WorldUid uid, Optional<ActorRef<?>> owner) {
-    WorldRequest world = worldRequest(spec, uid, owner);
+      WorldSpec spec, WorldUid uid, Optional<ActorRef<?>> creator) {
+    WorldRequest world = worldRequest(spec, uid, creator);
     if (world.oversize().isPresent()) {
       return CompletableFuture.completedFuture(
           new UpsertWorldReply.Refused(world.oversize().get()));
@@ -318,9 +318,9 @@ public final class ControlPlaneClient {
 
   /** Compares a specification with the existing world of its name. */
   CompletableFuture<WorldComparison> compare(WorldSpec spec) {
-    Optional<ActorRef<?>> anyOwner =
+    Optional<ActorRef<?>> anyCreator =
         spec.stopsOnCreatorExit() ? Optional.of(system.ignoreRef()) : Optional.empty();
-    WorldRequest world = worldRequest(spec, WorldUid.random(), anyOwner);
+    WorldRequest world = worldRequest(spec, WorldUid.random(), anyCreator);
     if (world.oversize().isPresent()) {
       // The control plane accepts no request of this size, so no such world exists.
       return CompletableFuture.completedFuture(new WorldComparison.Absent());
@@ -333,7 +333,7 @@ public final class ControlPlaneClient {
             replyTo -> new SystemMessage.CompareWorld(world, replyTo)));
   }
 
-  WorldRequest worldRequest(WorldSpec spec, WorldUid uid, Optional<ActorRef<?>> owner) {
+  WorldRequest worldRequest(WorldSpec spec, WorldUid uid, Optional<ActorRef<?>> creator) {
     return new WorldRequest(
         uid,
         spec.id(),
@@ -345,7 +345,7 @@ public final class ControlPlaneClient {
         recovery(spec),
         lifecycle(spec),
         spec.gracePeriod().orElse(settings.gracePeriod()),
-        owner.map(this::addressOf));
+        creator.map(this::addressOf));
   }
 
   /**

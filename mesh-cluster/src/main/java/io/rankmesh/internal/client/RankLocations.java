@@ -2,9 +2,9 @@ package io.rankmesh.internal.client;
 
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.PendingRanks;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.WorldSnapshot.PendingRanks;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the proc of each rank in one {@link CachedWorld}. As a directory, it expects no actor to
- * come back.
+ * Finds the proc of each rank in one {@link CachedWorld}. As a {@code Directory}, it assumes that
+ * no actor is restarted, so it reports a member on a lost proc as gone.
  */
 public record RankLocations(CachedWorld world) implements Directory {
 

@@ -6,7 +6,7 @@ import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.membership.NodeActors;
-import io.rankmesh.protocol.ProtocolMessage.Ack;
+import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.SliceName;

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.client;
 
-import io.rankmesh.protocol.system.SystemMessage.StopScope;
-import io.rankmesh.topology.WorldId.WorldRef;
+import io.rankmesh.protocol.system.StopScope;
+import io.rankmesh.topology.WorldRef;
 import java.util.LinkedHashSet;
 import java.util.Set;
 

@@ -5,7 +5,7 @@ import io.rankmesh.internal.client.Verdict.Pending;
 import io.rankmesh.internal.client.Verdict.Reached;
 import io.rankmesh.internal.client.WaitLimits.Timeout;
 import io.rankmesh.internal.error.ErrorText;
-import io.rankmesh.protocol.system.Change.Progress;
+import io.rankmesh.internal.protocol.Change.Progress;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.time.Instant;

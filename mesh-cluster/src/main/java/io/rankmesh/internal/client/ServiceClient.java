@@ -18,8 +18,8 @@ import io.rankmesh.actor.FailureCause.MemberUnavailable;
 import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.WorldDiff;
@@ -30,12 +30,12 @@ import io.rankmesh.internal.messaging.Directory.Location.Restart;
 import io.rankmesh.internal.messaging.Outbox;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.protocol.PendingRuns;
+import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.internal.replica.ReplicaSet;
 import io.rankmesh.internal.telemetry.ObservedService;
 import io.rankmesh.internal.telemetry.ServiceObserver;
 import io.rankmesh.internal.telemetry.ServiceTelemetry;
 import io.rankmesh.internal.time.AwakeClock;
-import io.rankmesh.protocol.host.ServiceLayout;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.WorldId;
 import java.util.Map;
@@ -193,7 +193,8 @@ public final class ServiceClient implements Directory, ObservedService {
     if (conflictWith(change.before()).isEmpty()) {
       conflictWith(change.after()).ifPresent(conflict -> LOG.error("{}", conflict));
     }
-    // The link to a node that was restarted at the same address is still closed.
+    // Tell the links the uid of each proc's node. If a node has restarted at the same
+    // address, the link to it is still closed.
     change.ranks().stream()
         .boxed()
         .flatMap(rank -> change.after().rank(rank).live().stream())

@@ -25,8 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks a node's running jobs and handlers: return handlers and the listeners of owners. Closing
- * the mesh warns of those jobs, and waits for the handlers. When the node shuts down, its waiting
- * messages get the phase in which Sharding flushes its own, and are then returned.
+ * the mesh warns of those jobs, and waits for the handlers. When the node shuts down, messages that
+ * wait to be sent are flushed in the CoordinatedShutdown phase that stops shard regions. Any that
+ * remain are later returned to their senders.
  */
 public final class UnfinishedWork implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(UnfinishedWork.class);
@@ -114,7 +115,8 @@ public final class UnfinishedWork implements Extension {
 
   /**
    * Blocks until the return handlers and the owners' listeners have processed their queues. Gives
-   * up with a warning after 10 s. Nobody waits for a handler that calls this method.
+   * up with a warning after 10 s. If a handler calls this method, that handler is no longer waited
+   * for, because it would wait for itself.
    */
   public void awaitHandlers() {
     Optional.ofNullable(CURRENT_HANDLER.get())

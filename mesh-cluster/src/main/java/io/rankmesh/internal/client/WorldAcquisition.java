@@ -1,6 +1,7 @@
 package io.rankmesh.internal.client;
 
 import io.rankmesh.WorldSpec;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.client.Verdict.Failed;
@@ -8,7 +9,7 @@ import io.rankmesh.internal.client.Verdict.Pending;
 import io.rankmesh.internal.client.Verdict.Reached;
 import io.rankmesh.internal.client.WaitLimits.Timeout;
 import io.rankmesh.internal.error.ErrorText;
-import io.rankmesh.protocol.system.SystemMessage.WorldComparison;
+import io.rankmesh.internal.protocol.WorldComparison;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -67,8 +68,7 @@ final class WorldAcquisition implements Goal<WorldAcquisition.State, Optional<Wo
       return new Failed<>(error("its programs have failed; stop it to run them again", missing));
     }
     Optional<String> obstacle =
-        RunningRanks.obstacle(
-            world, Ranks.ALL, world.procs().stream().map(WorldSnapshot.ProcInfo::health));
+        RunningRanks.obstacle(world, Ranks.ALL, world.procs().stream().map(ProcInfo::health));
     return obstacle.isPresent()
         ? new Failed<>(error(obstacle.get(), missing))
         : await(missing, now);

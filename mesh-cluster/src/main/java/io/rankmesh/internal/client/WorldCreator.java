@@ -5,13 +5,13 @@ import io.rankmesh.MeshException;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.protocol.WorldComparison;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.WallClock;
-import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
-import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply.NameTaken;
-import io.rankmesh.protocol.system.SystemMessage.WorldComparison;
-import io.rankmesh.topology.WorldId.WorldRef;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.protocol.system.UpsertWorldReply;
+import io.rankmesh.protocol.system.UpsertWorldReply.NameTaken;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -106,9 +106,9 @@ public record WorldCreator(ControlPlaneClient client) {
    * stops the world again.
    */
   private CompletableFuture<UpsertWorldReply> upsert(WorldSpec spec, WorldRef ref) {
-    Optional<WorldWatch> owner =
+    Optional<WorldWatch> creator =
         Optional.of(ref).filter(any -> spec.stopsOnCreatorExit()).map(client::watch);
-    owner.ifPresent(WorldWatch::own);
+    creator.ifPresent(WorldWatch::own);
     CompletableFuture<UpsertWorldReply> inTime = client.pending();
     WaitLimits limits = WaitLimits.ofCreation(spec, client.settings());
     Duration limit = limits.idle().or(limits::total).orElseThrow();
@@ -121,15 +121,15 @@ public record WorldCreator(ControlPlaneClient client) {
     AwakeClock.onTimeout(
         inTime, limit, () -> inTime.completeExceptionally(new MeshException(late)));
     client
-        .upsert(spec, ref.uid(), owner.map(WorldWatch::subscriber))
+        .upsert(spec, ref.uid(), creator.map(WorldWatch::subscriber))
         .whenComplete(
             (reply, failure) -> {
               boolean isInTime =
                   failure == null ? inTime.complete(reply) : inTime.completeExceptionally(failure);
               if (!(reply instanceof UpsertWorldReply.Accepted)) {
-                owner.ifPresent(WorldWatch::abandon);
+                creator.ifPresent(WorldWatch::abandon);
               } else if (!isInTime) {
-                stop(ref, owner);
+                stop(ref, creator);
               }
             });
     return inTime;

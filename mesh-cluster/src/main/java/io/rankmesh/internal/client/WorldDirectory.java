@@ -2,7 +2,7 @@ package io.rankmesh.internal.client;
 
 import io.rankmesh.actor.FailureCause.MemberUnavailable;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.messaging.Directory;
@@ -27,8 +27,8 @@ public final class WorldDirectory implements Directory {
   /** The owner of an actor mesh that restarts its members. */
   public interface Owner {
     /**
-     * Returns whether it has started its member on this proc, and knows of no failure since.
-     * Thread-safe.
+     * Returns whether this owner has started its member on this proc, and knows of no failure
+     * since. Thread-safe.
      */
     boolean hasMemberOn(ProcInfo proc);
   }
@@ -42,7 +42,10 @@ public final class WorldDirectory implements Directory {
     owners.put(member, owner);
   }
 
-  /** Returns the messages that wait for a member, because its owner no longer restarts it. */
+  /**
+   * Records that the owner no longer restarts a member. Messages that wait for the member go back
+   * to their senders.
+   */
   public void unregister(ActorId member, Owner owner, String why) {
     if (owners.remove(member, owner)) {
       Router.get(watch.client().system())

@@ -8,11 +8,11 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.admin.WorldProblems.WorldCause;
-import io.rankmesh.admin.WorldProblems.WorldCause.SilentHosts;
+import io.rankmesh.admin.WorldCause;
+import io.rankmesh.admin.WorldCause.SilentHosts;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.cache.WorldCache;
@@ -22,8 +22,8 @@ import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldRef;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -121,8 +121,8 @@ public final class WorldWatch implements WorldSubscription.Listener {
   }
 
   /**
-   * Returns whether the control plane answers the renewals of the subscription. When that changes,
-   * the listeners get a diff between equal states.
+   * Returns whether the control plane answers the renewals of the subscription. When the answer
+   * changes, the listeners are notified with an empty {@code WorldDiff}.
    */
   boolean hasContact() {
     return hasContact;

@@ -1,17 +1,17 @@
 package io.rankmesh.internal.diagnosis;
 
 import io.rankmesh.MeshException;
-import io.rankmesh.admin.Inspection;
-import io.rankmesh.admin.Inspection.HostProcs;
+import io.rankmesh.admin.HostInfo;
+import io.rankmesh.admin.PendingRanks;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.HostInfo;
-import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.Ranks;
+import io.rankmesh.internal.diagnostics.HostProcs;
+import io.rankmesh.internal.diagnostics.Inspection;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

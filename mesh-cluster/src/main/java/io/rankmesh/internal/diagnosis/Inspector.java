@@ -4,25 +4,26 @@ import akka.Done;
 import akka.NotUsed;
 import akka.actor.typed.ActorRef;
 import akka.stream.javadsl.Source;
-import io.rankmesh.admin.Inspection;
-import io.rankmesh.admin.Inspection.HostProcs;
-import io.rankmesh.admin.Inspection.ProcSnapshot;
-import io.rankmesh.admin.MeshLinks;
-import io.rankmesh.admin.MeshLinks.NodeLinks;
+import io.rankmesh.admin.HostInfo;
+import io.rankmesh.admin.PendingRanks;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcInfo;
+import io.rankmesh.admin.ProcSnapshot;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.HostInfo;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldStacks.Activity;
-import io.rankmesh.admin.WorldStacks.RankActivity;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.client.WorldLookup;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.diagnostics.Activity;
+import io.rankmesh.internal.diagnostics.HostProcs;
+import io.rankmesh.internal.diagnostics.Inspection;
+import io.rankmesh.internal.diagnostics.MeshLinks;
+import io.rankmesh.internal.diagnostics.MeshLinks.NodeLinks;
+import io.rankmesh.internal.diagnostics.RankActivity;
+import io.rankmesh.internal.diagnostics.WorldStacks;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.stacks.StackAnalysis;
 import io.rankmesh.internal.wire.TypedSelection;
@@ -184,7 +185,7 @@ public final class Inspector {
         others.add(new RankActivity(RankSet.range(rank, rank + 1), what));
       }
     }
-    for (WorldSnapshot.PendingRanks pending : chosen.pending(world)) {
+    for (PendingRanks pending : chosen.pending(world)) {
       int first = pending.first().rank().value();
       RankSet ranks =
           RankSet.of(

@@ -6,7 +6,6 @@ import akka.discovery.Lookup;
 import akka.discovery.ServiceDiscovery.Resolved;
 import akka.discovery.ServiceDiscovery.ResolvedTarget;
 import io.rankmesh.MeshException;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.settings.Addresses;
@@ -132,7 +131,7 @@ public final class AddressSource {
   private String address(ResolvedTarget target) {
     String host = target.host().replaceFirst("\\.$", "");
     return "akka://%s@%s:%s"
-        .formatted(NodeConfig.SYSTEM_NAME, Addresses.host(host), target.getPort().orElse(port));
+        .formatted(Addresses.SYSTEM_NAME, Addresses.host(host), target.getPort().orElse(port));
   }
 
   /** Returns the text that {@link #parse} accepts. */

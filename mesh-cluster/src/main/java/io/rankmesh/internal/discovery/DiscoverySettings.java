@@ -2,7 +2,7 @@ package io.rankmesh.internal.discovery;
 
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
-import io.rankmesh.NodeConfig;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.DowningProviders;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.settings.ToleratedSilence;
@@ -116,6 +116,6 @@ public record DiscoverySettings(
     }
     return !config.hasPath(SEEDS)
         || config.getStringList(SEEDS).stream()
-            .allMatch(seed -> seed.startsWith("akka://" + NodeConfig.SYSTEM_NAME + "@"));
+            .allMatch(seed -> seed.startsWith("akka://" + Addresses.SYSTEM_NAME + "@"));
   }
 }

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.discovery;
 
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -7,7 +7,6 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.remote.artery.tcp.ConfigSSLEngineProvider;
 import com.typesafe.config.Config;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.settings.Addresses;
@@ -91,7 +90,10 @@ public final class SeedDiagnosis {
     return of(system, seeds, false);
   }
 
-  /** With {@code needsAll}, the result is empty only if all nodes respond. */
+  /**
+   * Returns why these nodes do not respond, with the remedy. The result is empty if any node
+   * responds or, with {@code needsAll}, only if all do.
+   */
   static CompletableFuture<Optional<String>> of(
       ActorSystem<?> system, List<String> seeds, boolean needsAll) {
     SeedDiagnosis diagnosis = new SeedDiagnosis(system);
@@ -109,7 +111,10 @@ public final class SeedDiagnosis {
     return new SeedDiagnosis(system).connectionProblem(node);
   }
 
-  /** Groups the seeds by their reasons, which must be complete. */
+  /**
+   * Describes why the seeds do not respond, listing those with the same reason together. All
+   * futures in {@code reasons} must have completed.
+   */
   private static Optional<String> text(
       Map<String, CompletableFuture<Optional<String>>> reasons, boolean needsAll) {
     Map<String, String> seeds = new LinkedHashMap<>();
@@ -222,7 +227,9 @@ public final class SeedDiagnosis {
       }
       encrypted.setSoTimeout(Math.toIntExact(HANDSHAKE_TIMEOUT.toMillis()));
       encrypted.startHandshake();
-      return isAccepted(encrypted) ? Optional.empty() : Optional.of(REFUSED);
+      return isAccepted(encrypted)
+          ? Optional.empty()
+          : Optional.of(REFUSED + ", unless it is just restarting");
     } catch (SSLException e) {
       return Optional.of(tlsProblem(e));
     } catch (SocketException e) {
@@ -303,7 +310,7 @@ public final class SeedDiagnosis {
         .filter(name -> isOpen(name, port))
         .flatMap(
             name ->
-                Stream.of(seed.system(), NodeConfig.SYSTEM_NAME)
+                Stream.of(seed.system(), Addresses.SYSTEM_NAME)
                     .distinct()
                     .map(cluster -> new Address("akka", cluster, name, port)))
         .filter(address -> !address.equals(seed))

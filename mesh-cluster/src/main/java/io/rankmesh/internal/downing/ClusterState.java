@@ -3,7 +3,7 @@ package io.rankmesh.internal.downing;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;

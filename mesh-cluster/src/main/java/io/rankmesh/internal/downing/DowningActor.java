@@ -18,9 +18,9 @@ import akka.event.Logging;
 import akka.event.LoggingAdapter;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import com.typesafe.config.Config;
-import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.internal.downing.DowningStrategy.Wait;
 import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
+import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.ProtocolMessage;
 import java.time.Duration;
@@ -235,7 +235,11 @@ final class DowningActor extends AbstractActorWithTimers {
     };
   }
 
-  /** The hint has a placeholder, because only the operator knows which nodes have stopped. */
+  /**
+   * Logs what this node is waiting for, or that the wait has ended. The suggested {@code mesh down}
+   * command has a placeholder for the node, because only the operator knows which nodes have
+   * stopped.
+   */
   private void logWait(List<String> unreachable) {
     if (waitsFor == Wait.NOTHING) {
       PROGRESS.info("this node is no longer waiting");

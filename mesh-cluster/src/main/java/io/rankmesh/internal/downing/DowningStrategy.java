@@ -75,8 +75,8 @@ final class DowningStrategy {
     /** This control plane node has a quorum, and downs the rest after the tolerated silence. */
     SILENT_MEMBERS,
     /**
-     * This control plane node has lost most hosts, and one of them may be extending its lease. It
-     * downs them when the tolerated outage has ended that extension.
+     * This control plane node can't reach most hosts, and they may be extending each other's
+     * leases. It downs them after the tolerated outage, when no lease can be extended any more.
      */
     HOSTS;
 
@@ -121,7 +121,8 @@ final class DowningStrategy {
     Wait wait = waitsFor(seen, side, reached);
     waitingSince = since(waitingSince, wait.endsInExit(), nowNs);
     unadmittedSince = since(unadmittedSince, wait == Wait.ADMISSION, nowNs);
-    // A side that is about to down the lost nodes can then admit the control plane nodes again.
+    // Postpone the exit if this side is about to down the lost nodes, because it can then admit
+    // the control plane nodes again.
     boolean isDowningDue = hasQuorum && side.contains(self) && !lostSince.isEmpty();
     Duration limit = isDowningDue ? leases.outage().plus(stableAfter) : leases.outage();
     boolean isAbandoned = hasLasted(unadmittedSince, leases.duration(), nowNs);
@@ -158,7 +159,10 @@ final class DowningStrategy {
     }
   }
 
-  /** Returns the nodes that stay together: those with the control plane, if it can still work. */
+  /**
+   * Returns the side of a partition that continues. That is the side with a majority of the control
+   * plane nodes. If there is none, the side is chosen without regard to roles.
+   */
   private static Set<String> side(Observation seen, Set<String> running) {
     Set<String> controlPlane = seen.members().controlPlane();
     controlPlane.retainAll(running);
@@ -187,8 +191,9 @@ final class DowningStrategy {
   }
 
   /**
-   * Returns the members to down. A quorum must be stable too, because nodes become reachable one by
-   * one when a partition heals.
+   * Returns the members to down. Members that have not exited are downed only after this side has
+   * had a quorum for {@code stableAfter}, because nodes become reachable one by one when a
+   * partition heals.
    */
   private Set<String> down(Observation seen, Set<String> side, long nowNs) {
     Set<String> down = new TreeSet<>(seen.exited());

@@ -190,7 +190,10 @@ final class LeaseAgent {
     return Behaviors.same();
   }
 
-  /** Asks at once, so that a new rank outlives an outage that begins right after its start. */
+  /**
+   * Records whether this host runs ranks, and requests a renewal of its lease at once. A new rank
+   * then survives an outage of the control plane that begins right after its start.
+   */
   private Behavior<Command> onHasRanks(HasRanks ranks) {
     hasRanks = ranks.value;
     ask();

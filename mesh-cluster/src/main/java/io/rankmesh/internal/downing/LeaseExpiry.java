@@ -44,9 +44,10 @@ final class LeaseExpiry {
   }
 
   /**
-   * Sets the members. If most hosts were removed although they may be running, this host waives its
-   * extension until they have exited. They could otherwise admit restarted control plane nodes,
-   * down this host, and rely on its lease to expire.
+   * Updates the cluster members. If most hosts were removed but may still be running, this host
+   * gives up the right to extend its lease without the control plane, until they must have exited.
+   * Those hosts could admit restarted control plane nodes, which would down this host and assume
+   * that its lease expires.
    *
    * @param exited the members that have stopped for good
    */
@@ -64,9 +65,10 @@ final class LeaseExpiry {
   }
 
   /**
-   * Notes that the host sends requests now, and returns whether they ask for the right to extend
-   * the lease. Only a host that is up and has ranks needs it. Any other host waives it, so that its
-   * silence holds up nobody.
+   * Called when the host requests a renewal. Returns whether it also asks for the right to extend
+   * its lease without the control plane. Only a host that is up and has ranks needs that right. Any
+   * other host gives it up, so that the cluster need not wait for an extension to end before
+   * downing the host.
    */
   boolean ask(boolean hasRanks, long nowNs) {
     boolean needsExtension = hasRanks && members.admitted().contains(self);

@@ -28,7 +28,10 @@ final class LeaseLedger {
     this.self = self;
   }
 
-  /** Records a request that this node confirms. A late one does not replace a newer one. */
+  /**
+   * Records a member's request for a lease renewal, which this node confirms. Keeps only the
+   * member's most recently sent request.
+   */
   void confirmed(String member, long askedNs, boolean isExtending) {
     requests.merge(
         member, new Request(askedNs, isExtending), (a, b) -> a.askedNs - b.askedNs > 0 ? a : b);
@@ -47,7 +50,10 @@ final class LeaseLedger {
     exited.addAll(members.names(node -> node.name().equals(member) && !node.isControlPlane()));
   }
 
-  /** Sets the members, and forgets all other nodes. */
+  /**
+   * Updates the cluster members, and forgets the requests and exits of nodes that are no longer
+   * members.
+   */
   void see(Members members) {
     if (!isAdmitted) {
       older = members.names(node -> node.isHost() && node.status() != Members.Status.JOINING);

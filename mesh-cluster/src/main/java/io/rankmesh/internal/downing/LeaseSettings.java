@@ -46,9 +46,10 @@ public record LeaseSettings(
   }
 
   /**
-   * Akka's resolver may keep a side that can't renew its leases until the other side is removed, so
-   * a lease must outlast that. The resolver decides after {@code stable-after}, or up to three
-   * quarters of it later if further nodes fall silent.
+   * Returns how long a lease lasts after a renewal. Under Akka's split brain resolver, the
+   * surviving side of a partition may be unable to renew its leases until the other side is
+   * removed, so a lease must last that long. The resolver decides after {@code stable-after}, or up
+   * to three quarters of it later if further nodes fall silent.
    */
   private static Duration duration(Config config) {
     Duration stableAfter = config.getDuration("akka.cluster.split-brain-resolver.stable-after");
@@ -61,7 +62,11 @@ public record LeaseSettings(
         : silence.plus(stableAfter.multipliedBy(3).dividedBy(4)).plus(REMOVAL_TIME);
   }
 
-  /** An application that slows down Akka's heartbeats to save traffic also slows down renewals. */
+  /**
+   * Returns the longest interval between renewals of a lease. In an application's cluster, it is at
+   * least Akka's heartbeat interval, so that slowing down heartbeats to save traffic also slows
+   * down renewals.
+   */
   private static Duration longestInterval(Config config) {
     if (DowningProviders.isOfMesh(config)) {
       return DEFAULT_INTERVAL;

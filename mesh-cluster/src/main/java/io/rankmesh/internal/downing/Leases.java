@@ -12,7 +12,7 @@ import io.rankmesh.internal.host.HostLease;
 import io.rankmesh.internal.settings.DowningProviders;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

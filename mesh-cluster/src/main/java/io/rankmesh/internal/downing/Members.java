@@ -34,9 +34,11 @@ record Members(List<Node> nodes) {
   }
 
   /**
-   * Returns whether one side of a partition may down all other members. The control plane may do so
-   * unless they can extend a lease. Without a control plane, it takes more than half of the hosts,
-   * even if the others have exited: the side may have been removed without knowing it.
+   * Returns whether one side of a partition may down all other members. A side with the control
+   * plane may, unless the others include most hosts and one of them may extend its lease. Any other
+   * side needs more than half of the hosts, and the others must be too few to form a control plane.
+   * It needs those hosts even if the others have exited, because it may have been removed without
+   * knowing it.
    *
    * @param exited the members that have stopped for good
    * @param extending the hosts that may have the right to extend their lease

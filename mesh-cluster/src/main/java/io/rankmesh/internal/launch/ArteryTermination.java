@@ -19,7 +19,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lets Artery terminate quietly, and at all. Only the mesh's own ActorSystems load this extension.
+ * Keeps Artery from logging warnings or hanging when the ActorSystem terminates. Only the mesh's
+ * own ActorSystems load this extension.
  *
  * <p>At shutdown, Artery 2.8 aborts its streams and warns of each, so Akka's log is then limited to
  * errors, unless it is a debug log. Artery also waits for the streams. If the inbound control

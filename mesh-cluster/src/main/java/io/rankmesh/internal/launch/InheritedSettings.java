@@ -6,7 +6,6 @@ import akka.stream.Materializer;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.subprocess.environment.ProcConfig;
 import java.util.List;
 import java.util.stream.Stream;

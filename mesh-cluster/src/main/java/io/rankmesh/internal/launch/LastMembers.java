@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.rankmesh.internal.discovery.FormerCluster;
 import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.internal.store.StoreDirectory;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;

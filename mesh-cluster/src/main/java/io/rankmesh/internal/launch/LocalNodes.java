@@ -11,9 +11,9 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.MeshSetup;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.client.UnfinishedWork;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.settings.Addresses;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -39,6 +39,7 @@ public final class LocalNodes implements AutoCloseable {
       ConfigFactory.parseString(
           """
           akka.remote.artery.bind { hostname = "", port = "" }
+          akka.coordinated-shutdown.exit-jvm = off
           mesh.control-plane-nodes = 1
           mesh.store.directory = off
           """);
@@ -80,7 +81,7 @@ public final class LocalNodes implements AutoCloseable {
       ActorSystem<Void> node =
           ActorSystem.create(
               Behaviors.empty(),
-              NodeConfig.SYSTEM_NAME,
+              Addresses.SYSTEM_NAME,
               ActorSystemSetup.create(BootstrapSetup.create(config), setup));
       nodes.add(node);
       Cluster.get(node).manager().tell(Join.create(oldest().address()));

@@ -14,7 +14,7 @@ import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.store.StoreDirectory;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -46,7 +46,7 @@ import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.WorldId;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -11,7 +11,7 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.downing.ClusterState;
-import io.rankmesh.protocol.ProtocolMessage.Ack;
+import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.system.HostReport;
 import io.rankmesh.protocol.system.SystemMessage;
 import java.time.Duration;

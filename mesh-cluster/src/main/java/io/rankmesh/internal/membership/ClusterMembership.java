@@ -13,7 +13,7 @@ import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.downing.CreatorProbe;
 import io.rankmesh.internal.settings.MeshProps;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;

@@ -13,7 +13,7 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.ProtocolMessage;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import java.util.List;
 import java.util.Optional;
 

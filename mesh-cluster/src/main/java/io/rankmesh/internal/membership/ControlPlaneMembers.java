@@ -8,7 +8,7 @@ import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.settings.DowningProviders;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -67,8 +67,9 @@ public final class ControlPlaneMembers {
   }
 
   /**
-   * An exiting node may stop at any moment. It can still help a majority, but would hold up a
-   * change that needs all nodes.
+   * Returns whether a control plane node counts as a replica of the store. A joining node does not.
+   * An exiting node may stop at any moment, so it counts only in a standalone mesh, where a write
+   * needs just a majority. In an embedded mesh, it would hold up writes, which need all nodes.
    */
   private boolean isReplica(Member member) {
     return !JOINING.contains(member.status())

@@ -17,7 +17,7 @@ import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.ProtocolMessage;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -16,7 +16,6 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import com.typesafe.config.Config;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.controlplane.MembershipEvent.NodeRemoved;
 import io.rankmesh.internal.controlplane.MembershipEvent.NodeUnreachable;
@@ -24,10 +23,11 @@ import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.downing.LeaseSettings;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.downing.ProcessProbe;
+import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.internal.protocol.MessageAdapters;
 import io.rankmesh.internal.time.Timers;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.topology.ProcAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -217,7 +217,7 @@ final class MembershipFeed {
     Config config = context.getSystem().settings().config();
     MeshCommands commands = MeshCommands.of(config, cluster.selfAddress().toString());
     LOG.warn(
-        "system: waiting for up to {} s for the lease of the host {}, which may still be running its ranks. If it has stopped, run `{}`",
+        "system: waiting for up to {} s for the lease of the host {}, because any ranks on it may still be running. If it has stopped, run `{}`",
         left.toSeconds(),
         host.address(),
         commands.line("down", host.address()));

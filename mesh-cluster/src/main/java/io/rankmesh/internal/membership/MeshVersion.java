@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
  * @param commit the commit of the build; empty if it is unknown
  */
 public record MeshVersion(String release, int protocol, String messages, String commit) {
-  /** The settings with the components, in their order. */
+  /** The configuration keys that hold the components of this record, in the same order. */
   static final List<String> KEYS =
       List.of("mesh.release", "mesh.protocol", "mesh.messages", "mesh.commit");
 
@@ -43,8 +43,8 @@ public record MeshVersion(String release, int protocol, String messages, String 
   }
 
   /**
-   * Returns whether two programs understand each other. Only releases promise that by their
-   * protocol.
+   * Returns whether programs of these two versions can work together. They need the same protocol
+   * version and, if either is a snapshot build, also the same checksum of the messages.
    */
   boolean worksWith(MeshVersion other) {
     return protocol == other.protocol

@@ -1,13 +1,13 @@
 package io.rankmesh.internal.recorder;
 
+import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.FinishedWorld.Outcome;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcInfo;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldProblems;
-import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.FailedActor;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.history.WorldHistory;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
@@ -79,7 +79,10 @@ final class Archive {
     return entries.stream();
   }
 
-  /** Returns the world with this id, or without one the newest of this name. */
+  /**
+   * Returns the finished world with this name and id. If no id is given, returns the newest world
+   * of this name.
+   */
   Optional<Entry> find(WorldId world, Optional<String> id) {
     return entries()
         .filter(entry -> entry.world().world().equals(world))

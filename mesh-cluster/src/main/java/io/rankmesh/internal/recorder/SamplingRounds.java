@@ -1,6 +1,6 @@
 package io.rankmesh.internal.recorder;
 
-import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
 import io.rankmesh.protocol.host.HostMessage.HostUsage;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
@@ -18,7 +18,10 @@ import java.util.function.Consumer;
  * so a silent one holds up a single round per timeout. Not thread-safe.
  */
 final class SamplingRounds {
-  /** Number of rounds that poll all hosts after a join. One is not enough: samples are cached. */
+  /**
+   * The number of rounds in which idle hosts are polled too, after a rank has joined. One is not
+   * enough, because a host may reply with a cached sample from before the join.
+   */
   private static final int ROUNDS_AFTER_JOIN = 3;
 
   private final Consumer<Map<WorldId, List<Usage>>> onRound;

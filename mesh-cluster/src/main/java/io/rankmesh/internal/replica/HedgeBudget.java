@@ -16,7 +16,10 @@ final class HedgeBudget {
 
   private static final int MAX_BALANCE = 10 * READS_PER_HEDGE;
 
-  /** How many reads may fail on two replicas at once. One more may after each interval. */
+  /**
+   * How many reads may fail on both of their replicas before hedging is suspended. One such failure
+   * is forgotten per {@code FAILURE_INTERVAL}.
+   */
   private static final int MAX_DOUBLE_FAILURES = 3;
 
   private static final long FAILURE_INTERVAL = Duration.ofSeconds(20).toNanos();
@@ -32,7 +35,10 @@ final class HedgeBudget {
     balance = Math.min(balance + 1, MAX_BALANCE);
   }
 
-  /** Pays for a hedge, if both limits allow one. */
+  /**
+   * Takes the price of a hedge from the token bucket, and returns true. Returns false if the bucket
+   * has too few tokens, or too many reads have failed on two replicas.
+   */
   boolean tryHedge(long now) {
     boolean isAllowed = mayRepeat(now) && balance >= READS_PER_HEDGE;
     if (isAllowed) {
@@ -42,7 +48,8 @@ final class HedgeBudget {
   }
 
   /**
-   * Pays for a hedge, if necessary on credit. Debts beyond the limit of that credit are forgiven.
+   * Takes the price of a hedge from the token bucket, even if the balance becomes negative. The
+   * balance never falls below {@code -MAX_BALANCE}.
    */
   void charge() {
     balance = Math.max(balance - READS_PER_HEDGE, -MAX_BALANCE);

@@ -22,12 +22,18 @@ public final class ReplicaSet {
 
   private static final long SLOW_MARGIN = Duration.ofMillis(5).toNanos();
 
-  /** A slow replica is tried again after this many times its latency, or the maximum. */
+  /**
+   * A slow replica is avoided for this many times its latency, but at most for {@code
+   * MAX_AVOIDANCE}.
+   */
   private static final int AVOIDANCE_FACTOR = 50;
 
   private static final long MAX_AVOIDANCE = Duration.ofSeconds(5).toNanos();
 
-  /** Longer than an ordinary garbage collection, which would otherwise use up the budget. */
+  /**
+   * The minimum hedge delay. It is longer than an ordinary garbage collection pause, so that such
+   * pauses do not use up the hedge budget.
+   */
   public static final long MIN_HEDGE_DELAY = Duration.ofMillis(50).toNanos();
 
   /** The hedge delay until a latency is known. */
@@ -54,7 +60,7 @@ public final class ReplicaSet {
 
     long measuredAt;
 
-    /** Since when it has owed a reply, and has sent none. */
+    /** The time since which the replica has had an open request without sending any reply. */
     OptionalLong silentSince = OptionalLong.empty();
 
     void measure(long sample, long now) {
@@ -170,14 +176,17 @@ public final class ReplicaSet {
         && replica(other).latency < timeout / 2;
   }
 
-  /** Pays for giving a late read to a second replica, if the budget allows that. */
+  /**
+   * Returns whether the hedge budget allows sending a late read to a second replica. If so, charges
+   * the budget.
+   */
   public synchronized boolean tryHedge(long now) {
     return budget.tryHedge(now);
   }
 
   /**
-   * Returns whether a read may leave a replica that {@link #seemsDown}. If so, it is charged like a
-   * hedge, but on credit.
+   * Returns whether a read may leave a replica that {@link #seemsDown}. If so, the hedge budget is
+   * charged, even if its balance becomes negative.
    *
    * @param hasBegun whether that replica has begun the request. Only then can the request itself be
    *     the reason for the silence: it may be harmful or, if it is the only one there, expensive.

@@ -101,7 +101,8 @@ public final class DistributedWorldStore implements WorldStore {
 
   @Override
   public CompletionStage<StoredState> takeOver() {
-    // Only the control plane waits for a downed predecessor. Newcomers need the state meanwhile.
+    // Take over the store first, because nodes that join need its state. Only the start of the
+    // control plane waits until the downed control plane nodes must have stopped.
     return this.<StoredState>ask(ReplicaActor.TakeOver::new)
         .thenCompose(
             state -> Leases.get(system).whenPredecessorsStopped().thenApply(stopped -> state));

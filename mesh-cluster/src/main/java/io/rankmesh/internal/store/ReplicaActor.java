@@ -23,7 +23,7 @@ import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

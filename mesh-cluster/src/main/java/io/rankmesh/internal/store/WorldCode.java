@@ -1,7 +1,7 @@
 package io.rankmesh.internal.store;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.admin.CodeJar;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.protocol.StoredData.Bucket;
 import io.rankmesh.internal.protocol.WorldRecord;

@@ -2,12 +2,12 @@ package io.rankmesh.internal.supervision;
 
 import static java.util.Objects.requireNonNull;
 
+import io.rankmesh.FailurePolicy;
 import io.rankmesh.MemberFailure;
 import io.rankmesh.MemberReplacement;
 import io.rankmesh.MeshFailure;
-import io.rankmesh.Ownership.FailurePolicy;
 import io.rankmesh.Restarts;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.client.WorldDirectory;

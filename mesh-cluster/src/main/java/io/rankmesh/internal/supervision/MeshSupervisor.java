@@ -1,6 +1,6 @@
 package io.rankmesh.internal.supervision;
 
-import static io.rankmesh.Ownership.FailurePolicy.FAIL_MESH;
+import static io.rankmesh.FailurePolicy.FAIL_MESH;
 import static java.util.Objects.requireNonNull;
 
 import akka.Done;
@@ -10,12 +10,12 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.FailurePolicy;
 import io.rankmesh.MemberFailure;
 import io.rankmesh.MemberReplacement;
 import io.rankmesh.MeshException;
 import io.rankmesh.MeshFailure;
 import io.rankmesh.Ownership;
-import io.rankmesh.Ownership.FailurePolicy;
 import io.rankmesh.Restarts;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.ask.ProcUnavailableException;
@@ -169,7 +169,9 @@ public final class MeshSupervisor {
             settings.members(),
             settings.restarts(),
             System::nanoTime);
-    if (policy == FailurePolicy.REPLACE_RANK) { // before the owner can send its first message
+    if (policy == FailurePolicy.REPLACE_RANK) {
+      // Register the members before the owner can send its first message, so that messages
+      // wait for a member that is restarting.
       settings
           .members()
           .forEach(member -> settings.world().directory().register(member.actor(), mesh));
@@ -339,9 +341,9 @@ public final class MeshSupervisor {
   }
 
   /**
-   * Returns the waiting messages, and waits until the mesh has stopped, including members whose
-   * restart finishes after the stop. That can take long, because the stop waits behind earlier
-   * messages to the members.
+   * Sends the messages that wait for members back to their senders, and waits until the actor mesh
+   * has stopped, including members whose restart finishes after the stop. That can take long,
+   * because the stop waits behind earlier messages to the members.
    */
   private void await(CompletableFuture<?> stop) {
     timers.cancel(SendKeepalive.class);

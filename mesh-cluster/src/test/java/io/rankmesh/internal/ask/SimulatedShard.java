@@ -2,8 +2,8 @@ package io.rankmesh.internal.ask;
 
 import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureCause;
+import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.internal.replica.ReplicaSet;
-import io.rankmesh.protocol.host.ServiceLayout;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import java.util.ArrayList;

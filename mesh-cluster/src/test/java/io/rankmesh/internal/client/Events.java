@@ -1,19 +1,19 @@
 package io.rankmesh.internal.client;
 
+import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
-import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.FailedActor;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;

@@ -8,7 +8,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.SynchronousKits;
-import io.rankmesh.protocol.system.Change;
+import io.rankmesh.internal.protocol.Change;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,9 +2,9 @@ package io.rankmesh.internal.client;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
+import io.rankmesh.admin.WorldCause.SilentHosts;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
-import io.rankmesh.admin.WorldProblems.WorldCause.SilentHosts;
 import io.rankmesh.internal.SynchronousKits;
 import java.time.Duration;
 import java.util.List;

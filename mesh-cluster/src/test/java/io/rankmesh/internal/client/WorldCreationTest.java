@@ -21,19 +21,19 @@ import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.rootcause.RootCauses;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.system.Recovery;
+import io.rankmesh.protocol.system.StopReply;
+import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.SystemMessage.StopReply;
-import io.rankmesh.protocol.system.SystemMessage.StopScope;
-import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
+import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
-import io.rankmesh.protocol.system.WorldRequest.Recovery;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldRef;
+import io.rankmesh.topology.WorldRef;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -331,7 +331,7 @@ class WorldCreationTest {
     controlPlane.publish(new WorldEvent.Stopped(TRAIN));
 
     var subscriber = controlPlane.next(SystemMessage.Unsubscribe.class).subscriber();
-    assertThat(upsert.request().owner())
+    assertThat(upsert.request().creator())
         .contains(
             new ProcAddress(ActorRefResolver.get(kit.system()).toSerializationFormat(subscriber)));
     assertThat(controlPlane.client.owned()).isEmpty();

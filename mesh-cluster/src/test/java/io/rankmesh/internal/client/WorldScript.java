@@ -1,19 +1,19 @@
 package io.rankmesh.internal.client;
 
+import io.rankmesh.admin.EndedWorld;
+import io.rankmesh.admin.PendingRanks;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.SystemSnapshot.EndedWorld;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.PendingRanks;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.protocol.PendingRuns;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
+import io.rankmesh.internal.protocol.WorldUpdate;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import java.time.Instant;

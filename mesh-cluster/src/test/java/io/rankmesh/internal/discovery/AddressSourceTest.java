@@ -7,7 +7,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.MeshException;
-import io.rankmesh.NodeConfig;
+import io.rankmesh.internal.launch.NodeConfig;
 import io.rankmesh.testing.Waiting;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DisplayName;

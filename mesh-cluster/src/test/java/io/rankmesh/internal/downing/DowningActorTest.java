@@ -9,7 +9,8 @@ import akka.remote.UniqueAddress;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.NodeConfig;
+import io.rankmesh.internal.launch.NodeConfig;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.testing.Waiting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ class DowningActorTest {
 
   private final ActorTestKit kit =
       ActorTestKit.create(
-          NodeConfig.SYSTEM_NAME,
+          Addresses.SYSTEM_NAME,
           NodeConfig.withRoles(MeshRoles.SYSTEM)
               .withAddress("127.0.0.1", 0)
               .over(

@@ -12,11 +12,12 @@ import akka.cluster.Cluster;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.downing.LeaseAgent.Command;
 import io.rankmesh.internal.downing.LeaseAgent.Confirm;
 import io.rankmesh.internal.downing.LeaseAgent.Confirmed;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.internal.launch.NodeConfig;
+import io.rankmesh.internal.settings.Addresses;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
@@ -219,7 +220,7 @@ class LeaseAgentTest {
 
   private static ActorTestKit start(NodeConfig node) {
     return ActorTestKit.create(
-        NodeConfig.SYSTEM_NAME, TestKits.patient(node.withAddress("127.0.0.1", 0).load()));
+        Addresses.SYSTEM_NAME, TestKits.patient(node.withAddress("127.0.0.1", 0).load()));
   }
 
   private static ClusterView viewOf(Member sole) {

@@ -2,7 +2,6 @@ package io.rankmesh.internal.launch;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.TlsKeys;
 import io.rankmesh.testing.Waiting;
 import java.nio.file.Path;

@@ -9,15 +9,15 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.NodeConfig;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.subprocess.environment.ProcEnvironment;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
 import io.rankmesh.protocol.proc.MeshAgentMessage.ConfigureReply;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.Shape;
 import java.util.Map;
@@ -33,7 +33,7 @@ class ConfiguredProcTest {
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(),
-            NodeConfig.SYSTEM_NAME,
+            Addresses.SYSTEM_NAME,
             NodeConfig.detached()
                 .withAddress("127.0.0.1", 0)
                 .over(

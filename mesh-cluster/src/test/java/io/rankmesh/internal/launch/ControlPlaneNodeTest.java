@@ -14,14 +14,14 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
+import io.rankmesh.internal.settings.Addresses;
+import io.rankmesh.protocol.system.StopReply;
+import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.SystemMessage.StopReply;
-import io.rankmesh.protocol.system.SystemMessage.StopScope;
 import io.rankmesh.testing.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,7 +102,7 @@ class ControlPlaneNodeTest {
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(),
-            NodeConfig.SYSTEM_NAME,
+            Addresses.SYSTEM_NAME,
             NodeConfig.withRoles(MeshRoles.SYSTEM).withAddress("127.0.0.1", 0).over(own));
     systems.add(system);
     MeshNode node = MeshNode.get(system);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.TlsKeys;
 import io.rankmesh.internal.subprocess.environment.ProcConfig;
 import java.io.IOException;

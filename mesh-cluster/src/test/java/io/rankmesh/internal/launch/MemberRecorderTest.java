@@ -6,10 +6,10 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.discovery.FormerCluster;
 import io.rankmesh.internal.downing.Leases;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.internal.settings.Addresses;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
@@ -54,7 +54,7 @@ class MemberRecorderTest {
     var store = ConfigValueFactory.fromAnyRef(directory.resolve("store").toString());
     kits.add(
         ActorTestKit.create(
-            NodeConfig.SYSTEM_NAME,
+            Addresses.SYSTEM_NAME,
             NodeConfig.withRoles(role)
                 .withAddress("127.0.0.1", ReservedPorts.next())
                 .over(

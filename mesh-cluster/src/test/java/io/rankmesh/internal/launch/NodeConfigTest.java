@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.downing.LeaseSettings;
 import java.time.Duration;

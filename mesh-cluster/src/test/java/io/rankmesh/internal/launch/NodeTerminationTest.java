@@ -15,7 +15,7 @@ import akka.cluster.typed.SelfUp;
 import akka.cluster.typed.Subscribe;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.NodeConfig;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +31,7 @@ class NodeTerminationTest {
   private final ActorSystem<Object> node =
       ActorSystem.create(
           guardian(),
-          NodeConfig.SYSTEM_NAME,
+          Addresses.SYSTEM_NAME,
           NodeConfig.withRoles(MeshRoles.CLIENT)
               .withAddress("127.0.0.1", 0)
               .over(

@@ -8,8 +8,9 @@ import akka.cluster.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.launch.MeshNode;
+import io.rankmesh.internal.launch.NodeConfig;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.testing.TestKits;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,7 @@ class DowningCheckTest {
   void logsAWarningAtTheStart() {
     ActorTestKit node =
         ActorTestKit.create(
-            NodeConfig.SYSTEM_NAME,
+            Addresses.SYSTEM_NAME,
             TestKits.patient(
                 NodeConfig.withRoles(MeshRoles.CLIENT)
                     .withAddress("127.0.0.1", 0)
@@ -72,7 +73,7 @@ class DowningCheckTest {
   void theControlPlaneIsReplacedSoonAfterARemoval() {
     ActorTestKit node =
         ActorTestKit.create(
-            NodeConfig.SYSTEM_NAME,
+            Addresses.SYSTEM_NAME,
             TestKits.patient(
                 NodeConfig.withRoles(MeshRoles.CLIENT).withAddress("127.0.0.1", 0).load()));
     try {

@@ -16,7 +16,6 @@ import akka.cluster.UniqueAddress;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.controlplane.MembershipEvent.HostUp;
 import io.rankmesh.internal.controlplane.MembershipEvent.Members;
@@ -26,7 +25,9 @@ import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.downing.LeaseSettings;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.host.HostLease;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.internal.launch.NodeConfig;
+import io.rankmesh.internal.settings.Addresses;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
@@ -296,7 +297,7 @@ class MembershipFeedTest {
         ConfigFactory.parseString(settings).withFallback(ConfigFactory.defaultApplication());
     ActorTestKit kit =
         ActorTestKit.create(
-            NodeConfig.SYSTEM_NAME,
+            Addresses.SYSTEM_NAME,
             NodeConfig.withRoles(role).withAddress("127.0.0.1", ReservedPorts.next()).over(own));
     kits.add(kit);
     Cluster cluster = Cluster.get(kit.system());

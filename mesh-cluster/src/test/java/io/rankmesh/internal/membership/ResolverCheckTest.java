@@ -6,7 +6,7 @@ import akka.cluster.sbr.SplitBrainResolverProvider;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.NodeConfig;
+import io.rankmesh.internal.launch.NodeConfig;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package io.rankmesh.internal.recorder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
 import io.rankmesh.protocol.host.HostMessage.HostUsage;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.simulation;
 
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

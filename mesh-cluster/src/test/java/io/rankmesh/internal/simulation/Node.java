@@ -11,7 +11,7 @@ import io.rankmesh.internal.protocol.StoredData;
 import io.rankmesh.internal.store.core.Replica;
 import io.rankmesh.internal.store.core.Voters;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

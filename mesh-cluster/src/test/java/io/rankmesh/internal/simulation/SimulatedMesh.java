@@ -6,7 +6,7 @@ import io.rankmesh.internal.downing.ProcessProbe.Result;
 import io.rankmesh.internal.protocol.ReplicaMessage;
 import io.rankmesh.internal.store.core.Replica;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -9,9 +9,10 @@ import akka.cluster.typed.Leave;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.NodeConfig;
+import io.rankmesh.internal.launch.NodeConfig;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
 import io.rankmesh.internal.protocol.StoredData;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,8 +51,7 @@ final class StoreNodes implements AutoCloseable, DistributedWorldStore.Listener 
   int add() {
     Config own = ConfigFactory.parseMap(settings.apply(systems.size())).withFallback(SETTINGS);
     Config config = NodeConfig.withRoles(MeshRoles.SYSTEM).withAddress("127.0.0.1", 0).over(own);
-    ActorSystem<Void> system =
-        ActorSystem.create(Behaviors.empty(), NodeConfig.SYSTEM_NAME, config);
+    ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), Addresses.SYSTEM_NAME, config);
     systems.add(system);
     ControlPlaneMembers members = new ControlPlaneMembers(system, Duration.ZERO);
     StoreSettings store = StoreSettings.from(config);

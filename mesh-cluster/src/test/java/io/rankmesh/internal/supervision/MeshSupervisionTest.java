@@ -7,8 +7,8 @@ import static io.rankmesh.internal.client.Events.lost;
 import static io.rankmesh.internal.client.Events.rank;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.FailurePolicy;
 import io.rankmesh.MemberFailure;
-import io.rankmesh.Ownership.FailurePolicy;
 import io.rankmesh.Restarts;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;

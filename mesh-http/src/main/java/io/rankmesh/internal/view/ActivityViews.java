@@ -1,9 +1,9 @@
 package io.rankmesh.internal.view;
 
 import io.rankmesh.actor.ActorRuntime.PeerWait;
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldStacks.Activity;
-import io.rankmesh.admin.WorldStacks.RankActivity;
+import io.rankmesh.internal.diagnostics.Activity;
+import io.rankmesh.internal.diagnostics.RankActivity;
+import io.rankmesh.internal.diagnostics.WorldStacks;
 import io.rankmesh.internal.stacks.ActorWaits;
 import io.rankmesh.internal.stacks.ProgramWaits;
 import io.rankmesh.topology.ActorId;
@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Makes the views of the activities of a world, with who waits for whom. */
+/**
+ * Builds the views that show what the ranks and actors of a world are doing, and which of them wait
+ * for which.
+ */
 final class ActivityViews {
   private final WorldId world;
   private final ActorWaits actors;

@@ -2,9 +2,9 @@ package io.rankmesh.internal.view;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.admin.WorldUsage;
-import io.rankmesh.admin.WorldUsage.Measure;
-import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.internal.diagnostics.WorldUsage;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.rankmesh.internal.view;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.rankmesh.admin.RankFailure.FailureGroup;
+import io.rankmesh.admin.FailureGroup;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.RankSet;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ public record HostView(
             host -> hosts.add(of(Optional.of(host.host()), host.node(), host.ranks(), states)));
     lostHosts(world)
         .forEach((node, ranks) -> hosts.add(of(Optional.empty(), node, RankSet.of(ranks), states)));
-    if (hosts.size() > world.hosts().size()) { // a lost host keeps its place
+    if (hosts.size() > world.hosts().size()) { // sort the lost hosts in by their ranks
       hosts.sort(Comparator.comparingInt(host -> host.ranks().end()));
     }
     return hosts;

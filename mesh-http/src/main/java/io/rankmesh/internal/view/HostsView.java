@@ -1,8 +1,8 @@
 package io.rankmesh.internal.view;
 
+import io.rankmesh.admin.HostInfo;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.List;

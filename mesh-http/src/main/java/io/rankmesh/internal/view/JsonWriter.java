@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
 import io.rankmesh.topology.RankSet;
 import java.io.IOException;
 import java.time.Instant;

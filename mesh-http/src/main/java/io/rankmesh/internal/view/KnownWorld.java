@@ -4,9 +4,9 @@ import io.rankmesh.Mesh;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldUsage;
-import io.rankmesh.admin.WorldUsage.Measure;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.diagnostics.WorldUsage;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.topology.ProcId;
@@ -42,7 +42,7 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
                         .thenApply(one -> one.map(world -> new KnownWorld(world.last(), one))));
   }
 
-  /** Returns its id if it has finished. */
+  /** Returns the id of the finished world, or empty if the world still exists. */
   public Optional<String> id() {
     return finished.map(FinishedWorld::id);
   }

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.view;
 
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.internal.diagnostics.WorldStacks;
 import io.rankmesh.internal.feed.ReplyCache;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;

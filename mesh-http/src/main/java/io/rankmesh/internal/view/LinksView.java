@@ -1,8 +1,8 @@
 package io.rankmesh.internal.view;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import io.rankmesh.admin.MeshLinks;
-import io.rankmesh.admin.MeshLinks.NodeLinks;
+import io.rankmesh.internal.diagnostics.MeshLinks;
+import io.rankmesh.internal.diagnostics.MeshLinks.NodeLinks;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.view;
 
-import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;

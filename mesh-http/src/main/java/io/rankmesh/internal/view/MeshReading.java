@@ -1,10 +1,10 @@
 package io.rankmesh.internal.view;
 
 import io.rankmesh.admin.FinishedWorld;
-import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.internal.diagnostics.WorldStacks;
+import io.rankmesh.internal.diagnostics.WorldUsage;
+import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.rankmesh.internal.view;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldUsage;
-import io.rankmesh.admin.WorldUsage.Measure;
-import io.rankmesh.admin.WorldUsage.UsageOutlier;
+import io.rankmesh.internal.diagnostics.WorldStacks;
+import io.rankmesh.internal.diagnostics.WorldUsage;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.UsageOutlier;
 import io.rankmesh.internal.stacks.StackAnalysis;
 import io.rankmesh.topology.RankSet;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.rankmesh.internal.view;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

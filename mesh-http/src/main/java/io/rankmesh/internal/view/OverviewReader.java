@@ -4,8 +4,8 @@ import io.rankmesh.Mesh;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.internal.diagnostics.WorldStacks;
+import io.rankmesh.internal.diagnostics.WorldUsage;
 import io.rankmesh.internal.feed.ReplyCache;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.topology.SliceName;
@@ -31,7 +31,10 @@ public final class OverviewReader {
 
   private static final Duration STACKS_TIMEOUT = Duration.ofSeconds(3);
 
-  /** How long a command waits for the recorder, in {@code mesh.client.inspect-timeout}s. */
+  /**
+   * How long a command waits for the recorder to reply, as a multiple of {@code
+   * mesh.client.inspect-timeout}.
+   */
   private static final int INSPECT_TIMEOUTS = 3;
 
   private final Mesh mesh;

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.view;
 
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
 import io.rankmesh.topology.RankSet;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package io.rankmesh.internal.view;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.RankFailure;
-import io.rankmesh.admin.RankFailure.FailureGroup;
 import io.rankmesh.admin.StackTrace;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldProblems;
-import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.view;
 
-import io.rankmesh.admin.RankFailure.FailureGroup;
+import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.rankmesh.internal.view;
 
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldStacks.Activity;
-import io.rankmesh.admin.WorldStacks.RankActivity;
+import io.rankmesh.internal.diagnostics.Activity;
+import io.rankmesh.internal.diagnostics.RankActivity;
+import io.rankmesh.internal.diagnostics.WorldStacks;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.util.List;

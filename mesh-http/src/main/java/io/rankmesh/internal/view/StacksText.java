@@ -1,7 +1,7 @@
 package io.rankmesh.internal.view;
 
 import io.rankmesh.admin.StackTrace;
-import io.rankmesh.admin.WorldStacks.Activity;
+import io.rankmesh.internal.diagnostics.Activity;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;

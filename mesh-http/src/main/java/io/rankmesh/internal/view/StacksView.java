@@ -2,10 +2,10 @@ package io.rankmesh.internal.view;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldStacks.Activity;
-import io.rankmesh.admin.WorldStacks.AskProgress;
-import io.rankmesh.admin.WorldStacks.RankActivity;
+import io.rankmesh.internal.diagnostics.Activity;
+import io.rankmesh.internal.diagnostics.AskProgress;
+import io.rankmesh.internal.diagnostics.RankActivity;
+import io.rankmesh.internal.diagnostics.WorldStacks;
 import io.rankmesh.internal.stacks.StackAnalysis;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;

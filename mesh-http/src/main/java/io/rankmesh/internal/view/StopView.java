@@ -1,7 +1,7 @@
 package io.rankmesh.internal.view;
 
+import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ShutdownReport;
-import io.rankmesh.admin.ShutdownReport.ProcTermination;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;

@@ -1,9 +1,10 @@
 package io.rankmesh.internal.view;
 
 import io.rankmesh.admin.FinishedWorld;
-import io.rankmesh.admin.MeshCommands;
+import io.rankmesh.admin.HostInfo;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.topology.WorldId;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -85,9 +86,7 @@ public record SuggestedCommands(
     Set<String> unusable = new HashSet<>(system.drainingHosts());
     world.hosts().forEach(host -> unusable.add(host.node()));
     Stream<String> used =
-        system.worlds().stream()
-            .flatMap(any -> any.hosts().stream())
-            .map(WorldSnapshot.HostInfo::node);
+        system.worlds().stream().flatMap(any -> any.hosts().stream()).map(HostInfo::node);
     return Stream.concat(system.idleHosts().stream(), used)
         .anyMatch(node -> !unusable.contains(node));
   }

@@ -1,11 +1,11 @@
 package io.rankmesh.internal.view;
 
-import io.rankmesh.admin.Inspection.ChildState;
-import io.rankmesh.admin.MeshLinks.LinkStats;
-import io.rankmesh.admin.MeshLinks.NodeLinks;
-import io.rankmesh.admin.ShutdownReport.ProcTermination;
-import io.rankmesh.admin.WorldTimeline.TimelineEntry;
-import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.internal.diagnostics.ChildState;
+import io.rankmesh.internal.diagnostics.LinkStats;
+import io.rankmesh.internal.diagnostics.MeshLinks.NodeLinks;
+import io.rankmesh.internal.diagnostics.WorldTimeline.TimelineEntry;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;

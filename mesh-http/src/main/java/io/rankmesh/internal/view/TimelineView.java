@@ -1,9 +1,9 @@
 package io.rankmesh.internal.view;
 
-import io.rankmesh.admin.WorldTimeline;
-import io.rankmesh.admin.WorldTimeline.Series;
-import io.rankmesh.admin.WorldTimeline.TimelineEntry;
-import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldTimeline;
+import io.rankmesh.internal.diagnostics.WorldTimeline.Series;
+import io.rankmesh.internal.diagnostics.WorldTimeline.TimelineEntry;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
 import io.rankmesh.topology.WorldId;
 import java.util.EnumMap;
 import java.util.List;

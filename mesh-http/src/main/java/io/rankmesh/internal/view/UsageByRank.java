@@ -2,8 +2,8 @@ package io.rankmesh.internal.view;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.admin.WorldUsage;
-import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;

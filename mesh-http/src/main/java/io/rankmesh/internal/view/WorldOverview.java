@@ -4,11 +4,11 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.rankmesh.admin.FinishedWorld;
+import io.rankmesh.admin.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.PendingRanks;
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldUsage;
-import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldStacks;
+import io.rankmesh.internal.diagnostics.WorldUsage;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
  *
  * @param headline the status and any warning, such as {@code LIVE but has outliers}
  * @param commands see {@link SuggestedCommands}
- * @param procs the ranks that have joined, which would make the document too large
+ * @param procs the ranks that have joined; left out of the JSON, which they would make too large
  */
 public record WorldOverview(
     @JsonUnwrapped WorldSummary world,

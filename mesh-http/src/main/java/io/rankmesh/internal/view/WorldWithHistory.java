@@ -2,10 +2,10 @@ package io.rankmesh.internal.view;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.rankmesh.admin.WorldTimeline;
-import io.rankmesh.admin.WorldTimeline.TimelineEntry;
-import io.rankmesh.admin.WorldUsage;
-import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldTimeline;
+import io.rankmesh.internal.diagnostics.WorldTimeline.TimelineEntry;
+import io.rankmesh.internal.diagnostics.WorldUsage;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
 import java.util.List;
 
 /**

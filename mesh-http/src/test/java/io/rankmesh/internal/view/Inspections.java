@@ -1,15 +1,15 @@
 package io.rankmesh.internal.view;
 
 import io.rankmesh.actor.Status;
-import io.rankmesh.admin.Inspection;
-import io.rankmesh.admin.Inspection.ActorChildren;
-import io.rankmesh.admin.Inspection.ActorInfo;
-import io.rankmesh.admin.Inspection.ChildState;
-import io.rankmesh.admin.Inspection.HostProcs;
-import io.rankmesh.admin.Inspection.HostProcs.HostProc;
-import io.rankmesh.admin.Inspection.ProcSnapshot;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.admin.ActorChildren;
+import io.rankmesh.admin.ActorInfo;
+import io.rankmesh.admin.ProcSnapshot;
+import io.rankmesh.internal.diagnostics.ChildState;
+import io.rankmesh.internal.diagnostics.HostProcs;
+import io.rankmesh.internal.diagnostics.HostProcs.HostProc;
+import io.rankmesh.internal.diagnostics.Inspection;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

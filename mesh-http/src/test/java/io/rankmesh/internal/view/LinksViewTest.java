@@ -2,10 +2,10 @@ package io.rankmesh.internal.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.MeshLinks;
-import io.rankmesh.admin.MeshLinks.LinkStats;
-import io.rankmesh.admin.MeshLinks.LinkStats.State;
-import io.rankmesh.admin.MeshLinks.NodeLinks;
+import io.rankmesh.internal.diagnostics.LinkStats;
+import io.rankmesh.internal.diagnostics.LinkStats.State;
+import io.rankmesh.internal.diagnostics.MeshLinks;
+import io.rankmesh.internal.diagnostics.MeshLinks.NodeLinks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -3,9 +3,9 @@ package io.rankmesh.internal.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldStacks.Activity;
-import io.rankmesh.admin.WorldStacks.RankActivity;
+import io.rankmesh.internal.diagnostics.Activity;
+import io.rankmesh.internal.diagnostics.RankActivity;
+import io.rankmesh.internal.diagnostics.WorldStacks;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.time.Instant;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.actor.ActorRuntime.PeerProgress;
 import io.rankmesh.actor.ActorRuntime.PeerWait;
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldStacks.Activity;
-import io.rankmesh.admin.WorldStacks.Activity.State;
-import io.rankmesh.admin.WorldStacks.ActorProgress;
-import io.rankmesh.admin.WorldStacks.RankActivity;
+import io.rankmesh.internal.diagnostics.Activity;
+import io.rankmesh.internal.diagnostics.Activity.State;
+import io.rankmesh.internal.diagnostics.ActorProgress;
+import io.rankmesh.internal.diagnostics.RankActivity;
+import io.rankmesh.internal.diagnostics.WorldStacks;
 import io.rankmesh.internal.stacks.StackAnalysis;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;

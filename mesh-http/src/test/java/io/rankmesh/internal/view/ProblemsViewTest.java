@@ -8,6 +8,7 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
@@ -96,7 +97,7 @@ class ProblemsViewTest {
   void namesASilentHost() {
     WorldSnapshot failed = world(new WorldStatus.Unhealthy(NOON));
     var silent =
-        new WorldProblems.WorldCause.SilentHosts(
+        new WorldCause.SilentHosts(
             List.of("akka://mesh@h:1"), 1, Duration.ofSeconds(157), Duration.ofMinutes(13));
 
     for (WorldProblems problems : List.of(failed.problems(), WorldProblems.none())) {
@@ -108,7 +109,7 @@ class ProblemsViewTest {
 
   @Test
   void namesAHostThatCanNotStartProcesses() {
-    var broken = new WorldProblems.WorldCause.BrokenHost("akka://mesh@h:1", "its Java is gone");
+    var broken = new WorldCause.BrokenHost("akka://mesh@h:1", "its Java is gone");
     WorldSnapshot waiting =
         world(new WorldStatus.Unhealthy(NOON)).with(WorldProblems.none().with(List.of(broken)));
 

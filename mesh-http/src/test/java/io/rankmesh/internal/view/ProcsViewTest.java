@@ -2,11 +2,11 @@ package io.rankmesh.internal.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.Inspection;
-import io.rankmesh.admin.WorldSnapshot.PendingRanks;
-import io.rankmesh.admin.WorldUsage;
-import io.rankmesh.admin.WorldUsage.Measure;
-import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.admin.PendingRanks;
+import io.rankmesh.internal.diagnostics.Inspection;
+import io.rankmesh.internal.diagnostics.WorldUsage;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
 import io.rankmesh.topology.RankSet;
 import java.time.Instant;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.rankmesh.internal.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.LocalMesh;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldStacks.Activity;
+import io.rankmesh.internal.diagnostics.Activity;
+import io.rankmesh.internal.diagnostics.WorldStacks;
+import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.internal.stacks.ProgramWaits;
 import io.rankmesh.testing.Prerequisites;
 import io.rankmesh.testing.Processes;

@@ -1,13 +1,13 @@
 package io.rankmesh.internal.view;
 
-import io.rankmesh.admin.Inspection;
-import io.rankmesh.admin.MeshLinks;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldUsage;
-import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.Inspection;
+import io.rankmesh.internal.diagnostics.MeshLinks;
+import io.rankmesh.internal.diagnostics.WorldStacks;
+import io.rankmesh.internal.diagnostics.WorldUsage;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -2,11 +2,11 @@ package io.rankmesh.internal.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldStacks.Activity;
-import io.rankmesh.admin.WorldStacks.Activity.State;
-import io.rankmesh.admin.WorldStacks.AskProgress;
-import io.rankmesh.admin.WorldStacks.RankActivity;
+import io.rankmesh.internal.diagnostics.Activity;
+import io.rankmesh.internal.diagnostics.Activity.State;
+import io.rankmesh.internal.diagnostics.AskProgress;
+import io.rankmesh.internal.diagnostics.RankActivity;
+import io.rankmesh.internal.diagnostics.WorldStacks;
 import io.rankmesh.internal.stacks.StackAnalysis;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;

@@ -3,9 +3,9 @@ package io.rankmesh.internal.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.admin.ShutdownReport;
-import io.rankmesh.admin.ShutdownReport.ProcTermination;
-import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.WorldId;
 import java.util.List;

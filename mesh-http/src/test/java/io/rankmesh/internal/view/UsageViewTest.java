@@ -1,19 +1,19 @@
 package io.rankmesh.internal.view;
 
-import static io.rankmesh.admin.WorldUsage.Measure.CPU;
-import static io.rankmesh.admin.WorldUsage.Measure.HEAP;
-import static io.rankmesh.admin.WorldUsage.Measure.MEMORY;
-import static io.rankmesh.admin.WorldUsage.Measure.WAIT;
+import static io.rankmesh.internal.diagnostics.WorldUsage.Measure.CPU;
+import static io.rankmesh.internal.diagnostics.WorldUsage.Measure.HEAP;
+import static io.rankmesh.internal.diagnostics.WorldUsage.Measure.MEMORY;
+import static io.rankmesh.internal.diagnostics.WorldUsage.Measure.WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.WorldTimeline;
-import io.rankmesh.admin.WorldTimeline.Series;
-import io.rankmesh.admin.WorldTimeline.TimelineEntry;
-import io.rankmesh.admin.WorldUsage;
-import io.rankmesh.admin.WorldUsage.Measure;
-import io.rankmesh.admin.WorldUsage.Usage;
-import io.rankmesh.admin.WorldUsage.UsageOutlier;
-import io.rankmesh.admin.WorldUsage.UsageOutlier.Kind;
+import io.rankmesh.internal.diagnostics.WorldTimeline;
+import io.rankmesh.internal.diagnostics.WorldTimeline.Series;
+import io.rankmesh.internal.diagnostics.WorldTimeline.TimelineEntry;
+import io.rankmesh.internal.diagnostics.WorldUsage;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
+import io.rankmesh.internal.diagnostics.WorldUsage.UsageOutlier;
+import io.rankmesh.internal.diagnostics.WorldUsage.UsageOutlier.Kind;
 import io.rankmesh.topology.RankSet;
 import java.time.Instant;
 import java.util.List;

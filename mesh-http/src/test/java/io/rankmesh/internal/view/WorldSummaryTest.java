@@ -2,9 +2,9 @@ package io.rankmesh.internal.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.PendingRanks;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;

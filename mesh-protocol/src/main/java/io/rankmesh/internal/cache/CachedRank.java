@@ -1,10 +1,10 @@
 package io.rankmesh.internal.cache;
 
+import io.rankmesh.admin.FailedActor;
+import io.rankmesh.admin.PendingRanks;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldProblems;
-import io.rankmesh.admin.WorldSnapshot.FailedActor;
-import io.rankmesh.admin.WorldSnapshot.PendingRanks;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.topology.ProcId;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,8 @@ import java.util.Optional;
  *
  * @param proc the newest incarnation that has joined. It stays while the rank is pending, because a
  *     control plane that has just taken over does not know it.
- * @param pending what the rank does, unless {@code proc} is its current incarnation
+ * @param pending the state of the rank while it has not joined; empty if {@code proc} is its
+ *     current incarnation
  * @param lastEnd the newest incarnation that has ended, with or without having joined
  * @param failures the failed actors of {@code proc}, oldest first
  */

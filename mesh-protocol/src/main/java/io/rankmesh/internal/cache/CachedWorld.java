@@ -1,16 +1,17 @@
 package io.rankmesh.internal.cache;
 
+import io.rankmesh.admin.HostInfo;
+import io.rankmesh.admin.PendingRanks;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.PendingRanks;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.protocol.PendingRuns;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldRef;
+import io.rankmesh.topology.WorldRef;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -118,7 +119,7 @@ public final class CachedWorld {
   }
 
   /** Returns the world as a snapshot with these hosts. */
-  public WorldSnapshot toSnapshot(List<WorldSnapshot.HostInfo> hosts) {
+  public WorldSnapshot toSnapshot(List<HostInfo> hosts) {
     PendingRuns pending = new PendingRuns(id());
     ranks().forEach(rank -> pending.add(rank.id().rank().value(), rank.pending()));
     List<ProcInfo> procs =

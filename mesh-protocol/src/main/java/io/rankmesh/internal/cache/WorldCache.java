@@ -2,21 +2,21 @@ package io.rankmesh.internal.cache;
 
 import static java.util.Objects.requireNonNull;
 
+import io.rankmesh.admin.EndedWorld;
+import io.rankmesh.admin.PendingRanks;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.SystemSnapshot.EndedWorld;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldEvent.Change;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.PendingRanks;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.protocol.PendingRuns;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate.Version;
+import io.rankmesh.internal.protocol.WorldUpdate;
+import io.rankmesh.internal.protocol.WorldUpdate.Version;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldRef;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

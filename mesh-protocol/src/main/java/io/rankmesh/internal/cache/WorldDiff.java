@@ -1,11 +1,11 @@
 package io.rankmesh.internal.cache;
 
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldEvent.Change;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
@@ -51,7 +51,10 @@ public record WorldDiff(CachedWorld before, CachedWorld after, RankSet ranks) {
         .map(end -> new WorldEvent.ProcLost(after.id(), end));
   }
 
-  /** Returns how the known incarnation has ended, if its successor has joined already. */
+  /**
+   * Returns how a rank's previously live incarnation has ended, if a newer incarnation has already
+   * replaced it.
+   */
   private static Optional<ProcHealth> replaced(CachedRank before, CachedRank after) {
     return before
         .live()

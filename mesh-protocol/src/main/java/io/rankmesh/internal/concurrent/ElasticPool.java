@@ -80,7 +80,7 @@ public final class ElasticPool extends RetryingPool {
   public static ElasticPool start(
       Size size, ThreadFactory threads, BiPredicate<Runnable, Error> errorHandler) {
     ElasticPool pool = new ElasticPool(size, threads, errorHandler);
-    pool.addThread(); // so that it has one in a later shortage
+    pool.addThread(); // start one thread now, in case the OS refuses threads later
     pool.watch();
     return pool;
   }
@@ -109,7 +109,7 @@ public final class ElasticPool extends RetryingPool {
     boolean anyRuns = true;
     try {
       anyRuns = adapt();
-    } finally { // the heap may be full
+    } finally { // schedule the next check even after an OutOfMemoryError
       if (!isShutdown()) {
         Threads.schedule(size.heldAfter().multipliedBy(anyRuns ? 1 : IDLE_TICKS), this::watch);
       }
@@ -137,7 +137,7 @@ public final class ElasticPool extends RetryingPool {
         setCorePoolSize(width);
       }
     } catch (OutOfMemoryError noThread) {
-      addThread(); // which keeps trying
+      addThread(); // retries in the background until a thread starts
     }
     return anyRuns;
   }

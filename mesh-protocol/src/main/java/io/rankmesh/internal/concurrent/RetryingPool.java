@@ -51,7 +51,10 @@ public class RetryingPool extends ThreadPoolExecutor {
     }
   }
 
-  /** Adds a thread, unless the pool is full or waits for one already. */
+  /**
+   * Starts another thread, unless the pool has all its threads. If the operating system refuses the
+   * thread, retries in the background; calls during that time do nothing.
+   */
   final void addThread() {
     try {
       if (!isWaitingForThread.get()) {

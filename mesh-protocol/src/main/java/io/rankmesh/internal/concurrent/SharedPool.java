@@ -50,7 +50,10 @@ public final class SharedPool implements Executor {
     current.execute(task);
   }
 
-  /** Lets each thread exit after its task, unless the operating system refuses a new thread. */
+  /**
+   * Replaces the pool's threads with new ones. Each old thread exits after its current task. Does
+   * nothing if the operating system refuses to start a new thread.
+   */
   synchronized void replaceThreads() {
     ElasticPool next = startThreads();
     if (next.getPoolSize() == 0) {

@@ -11,8 +11,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates threads, and outlasts a shortage of them. At the limit of a user's processes or of a
- * container, {@link Thread#start} throws an OutOfMemoryError, at which Akka would exit the JVM.
+ * Creates threads, and retries while the operating system refuses to start them. When a user or
+ * container has reached its limit of processes, {@link Thread#start} throws an OutOfMemoryError,
+ * which would make Akka exit the JVM.
  */
 public final class Threads {
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -35,7 +36,8 @@ public final class Threads {
   @SuppressWarnings("removal")
   public static Thread daemon(String name, Runnable task) {
     PrivilegedAction<Thread> create = () -> new Thread(rootGroup(), task, name, 0, false);
-    // Before Java 24, a thread keeps the class loaders of all callers up to a privileged one.
+    // Before Java 24, a new thread retains the class loaders of all methods on its creator's
+    // stack, unless it is created in doPrivileged.
     Thread thread =
         Runtime.version().feature() < 24 ? AccessController.doPrivileged(create) : create.run();
     thread.setDaemon(true);

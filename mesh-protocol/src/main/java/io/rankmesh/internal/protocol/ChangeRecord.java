@@ -1,7 +1,6 @@
 package io.rankmesh.internal.protocol;
 
-import io.rankmesh.protocol.system.Change;
-import io.rankmesh.protocol.system.Change.Progress;
+import io.rankmesh.internal.protocol.Change.Progress;
 import io.rankmesh.topology.RankSet;
 import java.util.Optional;
 

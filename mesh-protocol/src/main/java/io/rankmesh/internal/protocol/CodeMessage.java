@@ -1,7 +1,7 @@
 package io.rankmesh.internal.protocol;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.admin.CodeJar;
 import io.rankmesh.protocol.ProtocolMessage;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.protocol;
 
-import io.rankmesh.admin.WorldSnapshot.PendingRanks;
+import io.rankmesh.admin.PendingRanks;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.rankmesh.internal.protocol.StoredData.StoreId;
 import io.rankmesh.internal.protocol.StoredData.Term;
 import io.rankmesh.protocol.Epoch.RecordVersion;
 import io.rankmesh.protocol.ProtocolMessage;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

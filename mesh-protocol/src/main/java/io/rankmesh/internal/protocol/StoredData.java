@@ -2,7 +2,7 @@ package io.rankmesh.internal.protocol;
 
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Epoch.RecordVersion;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import java.util.List;
 
 /**

@@ -1,18 +1,17 @@
 package io.rankmesh.internal.protocol;
 
-import io.rankmesh.admin.RankFailure.FailureGroup;
+import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.protocol.Epoch.RecordVersion;
 import io.rankmesh.protocol.ProtocolMessage;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.ProcessGroup.Rendezvous;
 import io.rankmesh.protocol.host.ProcessGroup.RestartCounts;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -15,6 +15,9 @@ import java.util.regex.Pattern;
  * Only the checks of addresses look up names, and so may block.
  */
 public final class Addresses {
+  /** The name of the ActorSystem in each of the mesh's own programs. */
+  public static final String SYSTEM_NAME = "mesh";
+
   private static final Pattern IPV6 =
       Pattern.compile("\\[?(?<ip>\\p{XDigit}*:[\\p{XDigit}:.]+)(?<zone>(?:%[\\w.-]+)?)]?");
   private static final Pattern ZERO_GROUPS = Pattern.compile("(^|:)0(:0)+(:|$)");
@@ -75,8 +78,9 @@ public final class Addresses {
   }
 
   /**
-   * Returns whether a host stands for loopback on every machine. The name of a machine may do so
-   * only on that machine, as on Debian.
+   * Returns whether a host name or address means loopback on every machine, as {@code localhost}
+   * and {@code 127.0.0.1} do. A machine's own name does not count, even if it resolves to loopback
+   * on that machine, as it does on Debian.
    */
   public static boolean isOfEveryMachine(String host) {
     return host.matches("(?i).*(localhost|loopback).*|[\\d.]+|.*:.*")

@@ -2,7 +2,7 @@ package io.rankmesh.internal.settings;
 
 import com.typesafe.config.Config;
 
-/** Tells a standalone mesh from an application's cluster, by who removes its lost nodes. */
+/** Distinguishes a standalone mesh from an embedded one by the configured Akka downing provider. */
 public final class DowningProviders {
   public static final String PATH = "akka.cluster.downing-provider-class";
 

@@ -21,6 +21,9 @@ public interface ObservedService {
 
   MemberState state(int rank);
 
-  /** Returns how many messages of this node the member on a rank is not known to have begun. */
+  /**
+   * Returns how many messages this node has sent to the member on a rank that are not yet known to
+   * have been delivered.
+   */
   int waitingMessages(int rank);
 }

@@ -68,9 +68,10 @@ public final class OpenTelemetryTrace extends Trace {
   }
 
   /**
-   * Prefers the method of version 1.57. The older one fixes the instance for good, so an
-   * application that registers its own after a first traced message would fail. An agent provides
-   * the instance itself, but may know only the older method.
+   * Returns the global OpenTelemetry instance. Prefers {@code getOrNoop} of API version 1.57,
+   * because {@code get} sets the instance permanently, so that an application could not register
+   * its own after the first traced message. With a Java agent, uses {@code get}, because the agent
+   * provides the instance and may support only that method.
    */
   private static OpenTelemetry global() {
     return HAS_GET_OR_NOOP && !HAS_AGENT

@@ -17,7 +17,7 @@ public interface ServiceObserver {
     FAILURE
   }
 
-  /** An ask of this node has its result. */
+  /** Called when an ask that this node has sent to the service completes. */
   void onAsk(AskOutcome outcome, long nanos);
 
   /** A rank has answered a request of this node with a value, this long after it was sent. */
@@ -26,7 +26,7 @@ public interface ServiceObserver {
   /** A request of this node to a rank has ended without a value. */
   void onFailure(int rank, FailureCause cause);
 
-  /** A read of this node has gone to a further replica of a shard. */
+  /** Called when this node hedges a read, that is, repeats it to another replica of a shard. */
   void onHedge();
 
   /** This node has dropped a message whose timeout had passed, as its sender or its receiver. */

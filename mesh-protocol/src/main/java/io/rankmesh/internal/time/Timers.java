@@ -76,8 +76,8 @@ public final class Timers<T> {
   }
 
   /**
-   * Returns the pauses to add to timers: those of the JVM, or none for a scheduler with its own
-   * time, such as the test kit's.
+   * Returns the source of the pause time by which timers are extended: the pauses of this JVM, or
+   * zero if the scheduler keeps its own time, as the test kit's does.
    */
   static LongSupplier pausesOf(ActorSystem<?> system, LongSupplier ofJvm) {
     return system.classicSystem().scheduler() instanceof LightArrayRevolverScheduler

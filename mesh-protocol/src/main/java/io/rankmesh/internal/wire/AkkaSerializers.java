@@ -67,7 +67,10 @@ final class AkkaSerializers {
         .get();
   }
 
-  /** Runs an operation that may convert actor references, for which Akka needs the own address. */
+  /**
+   * Runs an operation that may serialize or deserialize actor references. Gives Akka the address of
+   * this node, which it needs for that.
+   */
   <T> T withTransportInformation(Operation<T> operation) throws IOException {
     try {
       return Serialization$.MODULE$.withTransportInformation(system, () -> unchecked(operation));

@@ -75,8 +75,9 @@ final class AllowedTypes {
   }
 
   /**
-   * Returns the serializer that is bound to a class; empty for a standard type. Akka's serializers
-   * for those don't copy a byte[], and lack a Double.
+   * Returns the serializer that is bound to a class. Returns empty for strings, boxed primitives
+   * and the other standard types, which the mesh writes itself: Akka's serializers don't copy a
+   * {@code byte[]}, and there is none for {@code Double}.
    */
   private Optional<Serializer> serializer(Class<?> type) {
     return serializers.computeIfAbsent(

@@ -47,7 +47,8 @@ public final class MeshSerializer extends SerializerWithStringManifest {
   private final Map<String, ObjectReader> readers = new ConcurrentHashMap<>();
 
   public MeshSerializer(ExtendedActorSystem system) {
-    // No static initializer may use Jackson: after an Error, the half-started system keeps running.
+    // Check Jackson's version here, and use Jackson in no static initializer: an Error from an
+    // initializer would leave the half-started ActorSystem running.
     MeshJacksonModule.checkJacksonVersion();
     this.maxMessageSize =
         Settings.at(system.settings().config(), "mesh")

@@ -41,6 +41,7 @@ final class SealedTypeIntrospector extends NopAnnotationIntrospector {
           "io.rankmesh.actor",
           "io.rankmesh.admin",
           "io.rankmesh.topology",
+          "io.rankmesh.internal.diagnostics",
           "io.rankmesh.internal.protocol");
 
   @Override

@@ -1,42 +1,39 @@
 package io.rankmesh.protocol.host;
 
 import akka.actor.typed.ActorRef;
+import akka.annotation.InternalApi;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.Inspection.HostProcs;
-import io.rankmesh.admin.MeshLinks.NodeLinks;
-import io.rankmesh.admin.ProcExit;
-import io.rankmesh.admin.RankOutput;
-import io.rankmesh.admin.ShutdownReport.ProcTermination;
-import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
 import io.rankmesh.admin.Signal;
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.internal.diagnostics.HostProcs;
+import io.rankmesh.internal.diagnostics.MeshLinks.NodeLinks;
+import io.rankmesh.internal.diagnostics.WorldStacks;
+import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
+import io.rankmesh.internal.protocol.FindPortReply;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.OutputBatch;
+import io.rankmesh.internal.protocol.OutputSelection;
+import io.rankmesh.internal.protocol.ServiceReport;
 import io.rankmesh.internal.protocol.Timeouts;
+import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.Epoch.OfEpoch;
+import io.rankmesh.protocol.OfEpoch;
 import io.rankmesh.protocol.ProtocolMessage;
-import io.rankmesh.protocol.ProtocolMessage.Ack;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldRef;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** All messages that a HostAgent handles. */
 public sealed interface HostMessage extends ProtocolMessage {
@@ -53,7 +50,9 @@ public sealed interface HostMessage extends ProtocolMessage {
    * the new mesh knows which procs are left.
    *
    * @param executionId the id of the mesh
+   * @hidden
    */
+  @InternalApi
   record Announce(Epoch epoch, String executionId, ActorRef<Announcement> replyTo)
       implements HostMessage, OfEpoch {}
 
@@ -66,7 +65,9 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @param services the state of each service that the host has declared
    * @param awaitsDownedHosts whether hosts that were downed before this mesh first polled the
    *     sender may still run ranks. A new mesh has no record of them.
+   * @hidden
    */
+  @InternalApi
   record Announcement(
       HostNode host,
       List<ProcIncarnations> procs,
@@ -83,7 +84,9 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @param arriving the ranks that are about to start on the host. It prepares these, and discards
    *     any other unused value.
    * @param ready the services that no longer keep the host from becoming ready
+   * @hidden
    */
+  @InternalApi
   record ServicePlan(Epoch epoch, Map<WorldId, RankSet> arriving, Set<WorldId> ready)
       implements HostMessage, OfEpoch {}
 
@@ -146,7 +149,10 @@ public sealed interface HostMessage extends ProtocolMessage {
    * Requests a TCP port that no process uses on this host. The control plane sends this message
    * before it starts the programs of a world, and repeats it until the host replies. A repetition
    * gets the same port.
+   *
+   * @hidden
    */
+  @InternalApi
   record FindPort(Epoch epoch, WorldId world, ActorRef<FindPortReply> replyTo)
       implements HostMessage, OfEpoch {}
 
@@ -165,10 +171,18 @@ public sealed interface HostMessage extends ProtocolMessage {
   /**
    * Requests the state of the links from this host's node to other nodes. Sent by clients; the
    * reply is {@link NodeLinks}.
+   *
+   * @hidden
    */
+  @InternalApi
   record ListLinks(ActorRef<NodeLinks> replyTo) implements HostMessage {}
 
-  /** Requests the procs of this host. Sent by clients; the reply is {@link HostProcs}. */
+  /**
+   * Requests the procs of this host. Sent by clients; the reply is {@link HostProcs}.
+   *
+   * @hidden
+   */
+  @InternalApi
   record ListProcs(ActorRef<HostProcs> replyTo) implements HostMessage {}
 
   /**
@@ -177,7 +191,9 @@ public sealed interface HostMessage extends ProtocolMessage {
    *
    * @param ranks the ranks to report; those on other hosts are ignored
    * @param timeout how long the host waits for replies from processes
+   * @hidden
    */
+  @InternalApi
   record ReadStacks(WorldId world, RankSet ranks, Duration timeout, ActorRef<WorldStacks> replyTo)
       implements HostMessage {}
 
@@ -185,7 +201,10 @@ public sealed interface HostMessage extends ProtocolMessage {
    * Kills the process of a proc in which a job hangs, without a grace period. The exit counts as a
    * failure. Sent once by the job's driver, without a reply; if it is lost, the job ends its
    * attempt after another timeout. Has no effect on another incarnation.
+   *
+   * @hidden
    */
+  @InternalApi
   record KillHungProc(ProcIncarnation proc) implements HostMessage {}
 
   /**
@@ -193,7 +212,9 @@ public sealed interface HostMessage extends ProtocolMessage {
    * message at intervals; the reply is {@link HostUsage}. If it is lost, a sample is missing.
    *
    * @param maxAge the host takes a new sample only if its latest one is older
+   * @hidden
    */
+  @InternalApi
   record ReadUsage(Duration maxAge, ActorRef<HostUsage> replyTo) implements HostMessage {}
 
   /**
@@ -204,7 +225,9 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @param subscription unique id of the client's subscription to this host
    * @param sequence number of batches that the client has received
    * @param timeout how long the host waits for output before it replies with an empty batch
+   * @hidden
    */
+  @InternalApi
   record ReadOutput(
       long subscription,
       OutputSelection selection,
@@ -213,7 +236,11 @@ public sealed interface HostMessage extends ProtocolMessage {
       Duration timeout,
       ActorRef<OutputBatch> replyTo)
       implements HostMessage {
-    /** What the client wants. */
+    /**
+     * What the client wants.
+     *
+     * @hidden
+     */
     public enum Mode {
       /** The output of present and future procs. */
       FOLLOW,
@@ -237,7 +264,10 @@ public sealed interface HostMessage extends ProtocolMessage {
    * Notifies a host that the creator of a world is gone. As soon as the reader is gone too, the
    * host treats the world's output as if it had no reader. The control plane sends this message
    * once; there is no reply. If it is lost, the host keeps the output for the reader as usual.
+   *
+   * @hidden
    */
+  @InternalApi
   record AbandonOutput(Epoch epoch, WorldId world, String reader) implements HostMessage, OfEpoch {}
 
   /**
@@ -250,7 +280,9 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @param client unique id of the client's input
    * @param position number of bytes that the client has written before
    * @param bytes at most {@link #MAX_BYTES}; empty to close the input
+   * @hidden
    */
+  @InternalApi
   record WriteInput(
       ProcIncarnation proc,
       String client,
@@ -281,7 +313,9 @@ public sealed interface HostMessage extends ProtocolMessage {
    * Reply to {@link WriteInput}.
    *
    * @param isOpen false if the program has exited or closed its input
+   * @hidden
    */
+  @InternalApi
   record InputWritten(boolean isOpen) implements ProtocolMessage {}
 
   /**
@@ -354,7 +388,9 @@ public sealed interface HostMessage extends ProtocolMessage {
    *
    * @param id unique id of the request
    * @param ranks ranks that the host does not run are ignored
+   * @hidden
    */
+  @InternalApi
   record SignalProcs(String id, WorldRef world, RankSet ranks, Signal signal, ActorRef<Ack> replyTo)
       implements HostMessage {}
 
@@ -386,38 +422,6 @@ public sealed interface HostMessage extends ProtocolMessage {
     }
   }
 
-  /**
-   * Any number of procs of one world that are started with the same incarnation number.
-   *
-   * @param incarnation the incarnation number; higher than in any earlier incarnation of these
-   *     procs
-   */
-  record ProcIncarnations(WorldId world, RankSet ranks, long incarnation) {
-    /** Groups procs by world and incarnation number. */
-    public static List<ProcIncarnations> of(Collection<ProcIncarnation> procs) {
-      Map<ProcIncarnations, List<Integer>> ranks = new LinkedHashMap<>();
-      for (ProcIncarnation proc : procs) {
-        var key = new ProcIncarnations(proc.proc().world(), RankSet.none(), proc.incarnation());
-        ranks.computeIfAbsent(key, k -> new ArrayList<>()).add(proc.proc().rank().value());
-      }
-      return ranks.entrySet().stream()
-          .map(
-              same ->
-                  new ProcIncarnations(
-                      same.getKey().world, RankSet.of(same.getValue()), same.getKey().incarnation))
-          .toList();
-    }
-
-    public int size() {
-      return ranks.size();
-    }
-
-    /** Returns each proc, in rank order. */
-    public Stream<ProcIncarnation> stream() {
-      return ranks.stream().mapToObj(rank -> new ProcIncarnation(world.proc(rank), incarnation));
-    }
-  }
-
   /** Reply to SpawnProc. */
   sealed interface SpawnProcReply extends ProtocolMessage {
     WorldId world();
@@ -429,132 +433,17 @@ public sealed interface HostMessage extends ProtocolMessage {
     record Refused(WorldId world, Refusal refusal) implements SpawnProcReply {}
   }
 
-  /** Reply to FindPort. */
-  sealed interface FindPortReply extends ProtocolMessage {
-    /** The host has reserved this port for the world. */
-    record Found(int port) implements FindPortReply {}
-
-    /** No port in the host's range is free. */
-    record Refused(Refusal refusal) implements FindPortReply {}
-  }
-
-  /**
-   * Reply to a Stop or StopWorld: how the procs of a host terminated.
-   *
-   * @param node address of the host's cluster node
-   * @param ended the procs that this request terminated, grouped by outcome
-   * @param ignored the reason when nothing was stopped because the request had an older epoch
-   */
-  record HostStopResult(String node, List<ProcTerminations> ended, Optional<String> ignored)
-      implements ProtocolMessage {
-    /** Creates the result for procs that have terminated. */
-    public static HostStopResult of(String node, List<ProcTermination> ended) {
-      Map<ProcTerminations, List<Integer>> ranks = new LinkedHashMap<>();
-      for (ProcTermination termination : ended) {
-        var alike =
-            new ProcTerminations(
-                termination.proc().world(),
-                RankSet.none(),
-                termination.outcome(),
-                termination.step());
-        ranks.computeIfAbsent(alike, a -> new ArrayList<>()).add(termination.proc().rank().value());
-      }
-      List<ProcTerminations> together = new ArrayList<>();
-      ranks.forEach((alike, some) -> together.add(alike.with(some)));
-      return new HostStopResult(node, together, Optional.empty());
-    }
-
-    /** Creates the result for a request that was ignored. */
-    public static HostStopResult ignored(String node, String why) {
-      return new HostStopResult(node, List.of(), Optional.of(why));
-    }
-
-    /** Returns each proc that this request terminated. */
-    public Stream<ProcTermination> each() {
-      return ended.stream().flatMap(ProcTerminations::each);
-    }
-
-    /** Procs of a world that terminated in the same way. */
-    public record ProcTerminations(
-        WorldId world, RankSet ranks, ProcExit.Outcome outcome, Step step) {
-      private ProcTerminations with(List<Integer> some) {
-        return new ProcTerminations(world, RankSet.of(some), outcome, step);
-      }
-
-      private Stream<ProcTermination> each() {
-        return ranks.stream()
-            .mapToObj(rank -> new ProcTermination(world.proc(rank), outcome, step));
-      }
-    }
-  }
-
   /**
    * Reply to {@link HostMessage.ReadUsage}.
    *
    * @param worlds the usage of the running ranks of each world. Local procs share one entry, and
    *     each also has its own entry for CPU and WAIT.
+   * @hidden
    */
+  @InternalApi
   record HostUsage(Map<WorldId, List<Usage>> worlds) implements ProtocolMessage {
     public HostUsage {
       worlds = Map.copyOf(worlds);
-    }
-  }
-
-  /** The output that a client reads from hosts. */
-  sealed interface OutputSelection {
-    /**
-     * The output of all worlds with this output reader. Hosts keep it until the client has
-     * acknowledged it.
-     */
-    record OfReader(String name) implements OutputSelection {
-      /** The label of a world that names its output reader. */
-      private static final String LABEL = "output-reader";
-
-      /** Returns the name of the reader of a world with these labels. */
-      public static Optional<String> nameIn(Labels labels) {
-        return Optional.ofNullable(labels.entries().get(LABEL));
-      }
-
-      /** Returns the label that the worlds of this reader have. */
-      public Labels label() {
-        return Labels.of(LABEL, name);
-      }
-    }
-
-    /**
-     * The output of some ranks that the hosts still keep. Reading it has no effect on the ranks.
-     *
-     * @param uid empty if the client knows only the name of the world
-     * @param lastLines number of earlier lines to read for each rank; 0 for all
-     * @param follow whether to include output that is written after the first request
-     */
-    record OfRanks(
-        WorldId world, Optional<WorldUid> uid, RankSet ranks, int lastLines, boolean follow)
-        implements OutputSelection {}
-  }
-
-  /**
-   * Reply to {@link HostMessage.ReadOutput}. It fits in a frame of Artery.
-   *
-   * @param subscription the id in the request
-   * @param sequence the number in the request
-   * @param session identifies the host's state of the subscription. It changes if the host was
-   *     restarted or has forgotten the subscription.
-   * @param begun the processes whose streams begin with this batch, even if they are still empty
-   * @param events in the order in which the host has read them
-   * @param isLast whether the client has acknowledged all output after a request to finish
-   */
-  record OutputBatch(
-      long subscription,
-      long sequence,
-      long session,
-      List<ProcIncarnation> begun,
-      List<RankOutput> events,
-      boolean isLast)
-      implements ProtocolMessage {
-    public OutputBatch {
-      begun = List.copyOf(begun);
-      events = List.copyOf(events);
     }
   }
 }

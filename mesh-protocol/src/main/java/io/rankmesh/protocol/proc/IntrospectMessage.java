@@ -1,12 +1,13 @@
 package io.rankmesh.protocol.proc;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.admin.Inspection.ActorChildren;
-import io.rankmesh.admin.Inspection.ActorInfo;
-import io.rankmesh.admin.MeshLinks.NodeLinks;
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldUsage.Measure;
-import io.rankmesh.admin.WorldUsage.Usage;
+import akka.annotation.InternalApi;
+import io.rankmesh.admin.ActorChildren;
+import io.rankmesh.admin.ActorInfo;
+import io.rankmesh.internal.diagnostics.MeshLinks.NodeLinks;
+import io.rankmesh.internal.diagnostics.WorldStacks;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.MeshName;
@@ -28,19 +29,28 @@ public sealed interface IntrospectMessage extends ProcMessage {
   /**
    * Requests the state of the links from this proc's node to other nodes. The reply is {@link
    * NodeLinks}.
+   *
+   * @hidden
    */
+  @InternalApi
   record Links(ActorRef<NodeLinks> replyTo) implements IntrospectMessage {}
 
   /**
    * Requests what this proc is doing. Sent by its host; the reply is {@link WorldStacks} even if
    * actors are blocked.
+   *
+   * @hidden
    */
+  @InternalApi
   record Stacks(RankSet ranks, ActorRef<WorldStacks> replyTo) implements IntrospectMessage {}
 
   /**
    * Requests the resource usage of a JVM proc since the previous request. Sent by its host; the
    * reply is {@link ProcUsage} even if actors are blocked.
+   *
+   * @hidden
    */
+  @InternalApi
   record ReadUsage(ActorRef<ProcUsage> replyTo) implements IntrospectMessage {}
 
   /** Reply to an introspection query. */
@@ -92,7 +102,9 @@ public sealed interface IntrospectMessage extends ProcMessage {
    *
    * @param values the JVM's HEAP, GC, TRAFFIC and WAIT, as far as they are known
    * @param ofRanks CPU and WAIT of each proc, if several share the JVM
+   * @hidden
    */
+  @InternalApi
   record ProcUsage(Map<Measure, Double> values, List<Usage> ofRanks) implements ProtocolMessage {
     public ProcUsage {
       ofRanks = List.copyOf(ofRanks);

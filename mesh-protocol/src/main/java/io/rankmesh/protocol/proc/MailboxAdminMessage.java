@@ -3,11 +3,11 @@ package io.rankmesh.protocol.proc;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.Epoch.OfEpoch;
+import io.rankmesh.protocol.OfEpoch;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.MeshName;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcAddress;
 import java.util.Optional;
 import java.util.Set;
 
@@ -49,7 +49,8 @@ public sealed interface MailboxAdminMessage extends ProcMessage, OfEpoch {
    * @param ended Akka uids of nodes whose process is known to have exited. Links to these nodes are
    *     closed immediately.
    * @param removed Akka uids of nodes that are lost with their host. Links to these nodes are
-   *     closed when their last echo has expired.
+   *     closed once the nodes can no longer begin to handle the messages in transit, which takes up
+   *     to {@code echo-ttl}.
    * @param loss present if the prefix is a proc that is lost
    */
   record Unbind(

@@ -3,13 +3,12 @@ package io.rankmesh.protocol.proc;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.protocol.ProtocolMessage;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
-import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
+import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.proc.ResourceMessage.KeepaliveGetState;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
@@ -142,7 +141,8 @@ public sealed interface MeshAgentMessage extends ProcMessage {
      * @param text begins with the name of the actor and the reason
      * @param isProcStopping whether the proc had begun to stop, and so starts no actor at all
      */
-    @SuppressWarnings("AvoidCommonTypeNames") // always qualified, and named as in hyperactor
+    // Named as in hyperactor. It shadows java.lang.Error, but is always used qualified.
+    @SuppressWarnings("AvoidCommonTypeNames")
     record Error(Rank rank, String text, boolean isProcStopping) implements GspawnResult {}
   }
 

@@ -1,5 +1,6 @@
 package io.rankmesh.protocol.routing;
 
+import io.rankmesh.internal.protocol.AskFailure;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;

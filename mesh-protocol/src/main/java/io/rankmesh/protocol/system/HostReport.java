@@ -1,14 +1,15 @@
 package io.rankmesh.protocol.system;
 
 import akka.actor.typed.ActorRef;
+import akka.annotation.InternalApi;
 import io.rankmesh.admin.ProcExit;
-import io.rankmesh.protocol.ProtocolMessage.Ack;
-import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
+import io.rankmesh.protocol.Ack;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.ProcIncarnations;
+import io.rankmesh.protocol.proc.ProcStopResult;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -22,14 +23,19 @@ public sealed interface HostReport extends SystemMessage {
    * report while it loads code.
    *
    * @param progress what the proc is waiting for, or how much has been loaded
+   * @hidden
    */
+  @InternalApi
   record ProcLoading(ProcId proc, long incarnation, String progress) implements HostReport {}
 
   /**
    * The process of a proc is running. The proc has usually not joined yet. The host sends this
    * report again when SpawnProc is repeated; the proc may have joined by then.
+   *
+   * @param mustRejoin whether the proc has joined an earlier control plane, but not this one. Its
+   *     start is then over, so the host no longer limits it.
    */
-  record ProcStarted(ProcId proc, long incarnation, String hostNode, long pid)
+  record ProcStarted(ProcId proc, long incarnation, String hostNode, long pid, boolean mustRejoin)
       implements HostReport {}
 
   /**
@@ -43,7 +49,10 @@ public sealed interface HostReport extends SystemMessage {
    * The process of a joined proc has stopped responding to its host, or is responding again. The
    * host repeats the report while the proc is unresponsive. It repeats the report of a recovery
    * when SpawnProc is repeated. A proc that stays unresponsive is killed.
+   *
+   * @hidden
    */
+  @InternalApi
   record ProcResponsiveness(ProcId proc, long incarnation, boolean isResponsive)
       implements HostReport {}
 
@@ -52,13 +61,25 @@ public sealed interface HostReport extends SystemMessage {
    * nobody is warned.
    *
    * @param warning completes a sentence that begins with the proc
+   * @hidden
    */
+  @InternalApi
   record ProcWarning(ProcId proc, long incarnation, String warning) implements HostReport {}
 
-  /** Same as {@link ProcStarted}, for many procs inside the host's own process. */
+  /**
+   * Same as {@link ProcStarted}, for many procs inside the host's own process.
+   *
+   * @hidden
+   */
+  @InternalApi
   record ProcsStarted(ProcIncarnations procs, String hostNode, long pid) implements HostReport {}
 
-  /** Same as {@link ProcExited}, for many procs that exited in the same way. */
+  /**
+   * Same as {@link ProcExited}, for many procs that exited in the same way.
+   *
+   * @hidden
+   */
+  @InternalApi
   record ProcsExited(ProcIncarnations procs, ProcExit exit) implements ExitReport {}
 
   /**
@@ -71,7 +92,10 @@ public sealed interface HostReport extends SystemMessage {
    * Delivers a report reliably. The reply is an {@link Ack}, as soon as the control plane has
    * stored the consequences of the report. The host repeats this message until then. A repetition
    * changes nothing.
+   *
+   * @hidden
    */
+  @InternalApi
   record AckRequested(ExitReport report, ActorRef<Ack> replyTo) implements HostReport {}
 
   /**
@@ -79,14 +103,20 @@ public sealed interface HostReport extends SystemMessage {
    * gives it no new ones. The host repeats this message until its procs have exited, which also
    * informs a control plane that takes over. The reply is an {@link Ack}, but only once these ranks
    * have left the host.
+   *
+   * @hidden
    */
+  @InternalApi
   record Leaving(ClusterNode node, ActorRef<Ack> replyTo) implements HostReport {}
 
   /**
    * The host's node will soon send {@link Leaving}, but serves until other hosts have prepared its
    * ranks. The reply is an {@link Ack}, once no rank would gain from a longer wait. The node
    * repeats this message until then, or until its time is up.
+   *
+   * @hidden
    */
+  @InternalApi
   record AboutToLeave(ClusterNode node, ActorRef<Ack> replyTo) implements HostReport {}
 
   /**
@@ -97,7 +127,9 @@ public sealed interface HostReport extends SystemMessage {
    * @param procs the procs that stopped without any actors running on them
    * @param nodeUid the node uid in the procs' incarnations
    * @param others the results of all other procs
+   * @hidden
    */
+  @InternalApi
   record ProcsStopped(
       ProcIncarnations procs, long nodeUid, List<ProcStopResult> others, ActorRef<Ack> replyTo)
       implements HostReport {

@@ -2,17 +2,17 @@ package io.rankmesh.protocol.system;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.Environment.CodeJar;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Environment.Jvm;
 import io.rankmesh.internal.protocol.Timeouts;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.Refusal;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +32,8 @@ import java.util.stream.Stream;
  * @param recovery what happens when the world has lost procs
  * @param lifecycle how the lifecycles of the procs and of the system depend on each other
  * @param gracePeriod how long a proc may take to stop before it is killed
- * @param owner subscriber to world events whose subscription keeps the world running; empty if the
- *     world runs until it is stopped
+ * @param creator subscriber to world events whose subscription keeps the world running; empty if
+ *     the world runs until it is stopped
  */
 public record WorldRequest(
     WorldUid uid,
@@ -46,7 +46,7 @@ public record WorldRequest(
     Recovery recovery,
     ProcLifecycle lifecycle,
     Duration gracePeriod,
-    Optional<ProcAddress> owner) {
+    Optional<ProcAddress> creator) {
   /**
    * Maximum size of a request. It leaves a quarter of an Artery frame for the rest of a message,
    * such as the ranks to start.
@@ -78,7 +78,7 @@ public record WorldRequest(
         recovery,
         lifecycle,
         gracePeriod,
-        owner);
+        creator);
   }
 
   /** Returns the same request for programs with an empty standard input. */
@@ -95,7 +95,7 @@ public record WorldRequest(
             recovery,
             lifecycle,
             gracePeriod,
-            owner)
+            creator)
         : this;
   }
 
@@ -134,7 +134,7 @@ public record WorldRequest(
     compare("lifecycle", lifecycle, wanted.lifecycle, lines);
     compare("labels", labels, wanted.labels.matches(labels) ? labels : wanted.labels, lines);
     compare("proc labels", procLabels, wanted.procLabels, lines);
-    if (owner.isPresent() && wanted.owner.isEmpty()) {
+    if (creator.isPresent() && wanted.creator.isEmpty()) {
       lines.add("it stops with the application that created it");
     }
     return lines;
@@ -215,58 +215,5 @@ public record WorldRequest(
     long first = (long) hostRank * procsPerHost;
     long end = Math.min(first + procsPerHost, shape.size());
     return first < end ? IntStream.range((int) first, (int) end) : IntStream.empty();
-  }
-
-  /** How the lifecycles of a proc and the system depend on each other. */
-  public enum ProcLifecycle {
-    /**
-     * The loss of the proc has no consequences. A proc that joins with this lifecycle can be
-     * reached by name, but is not supervised and not a member of a world. A world of such procs is
-     * never evicted.
-     */
-    DETACHED,
-    /** The proc is supervised and a member of its world. */
-    MANAGED_BY_SYSTEM,
-    /** The proc is supervised. The whole system stops when the proc exits. */
-    MANAGING_SYSTEM
-  }
-
-  /** The policy for a world that has lost procs. */
-  public sealed interface Recovery {
-    /** Evicts the world unless the lost procs return in time. */
-    record Evict() implements Recovery {
-      @Override
-      public String toString() {
-        return "evict";
-      }
-    }
-
-    /**
-     * Restarts lost ranks, on the same host if it is alive and otherwise on a spare one. The world
-     * is evicted if it does not become LIVE again in time.
-     *
-     * @param maxRestarts maximum number of restarts of one rank within {@code window}; at least 1
-     * @param window period in which restarts are counted; positive
-     * @param isJoint whether the loss of a rank restarts all ranks. {@code maxRestarts} then limits
-     *     the restarts of the world.
-     */
-    record Respawn(int maxRestarts, Duration window, boolean isJoint) implements Recovery {
-      public Respawn {
-        if (maxRestarts < 1 || window.isZero() || window.isNegative()) {
-          throw new IllegalArgumentException(
-              "respawn needs at least 1 restart in a window > 0, was %s in %s"
-                  .formatted(maxRestarts, window));
-        }
-      }
-
-      @Override
-      public String toString() {
-        return (isJoint ? "restart-all" : "respawn")
-            + ", with a restart limit of "
-            + maxRestarts
-            + " in "
-            + window;
-      }
-    }
   }
 }

@@ -73,8 +73,7 @@ class TrustTest {
     byte[] garbage = {(byte) 0xff, 0x13, 0x37};
 
     assertThatThrownBy(
-            () ->
-                wire.read(garbage, MeshWire.MESH_CBOR, "io.rankmesh.admin.Inspection.ProcSnapshot"))
+            () -> wire.read(garbage, MeshWire.MESH_CBOR, "io.rankmesh.admin.ProcSnapshot"))
         .isInstanceOf(Exception.class);
   }
 

@@ -3,11 +3,11 @@ package io.rankmesh.internal.controlplane;
 import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.protocol.Notification;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
+import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.SystemMessage.Notification;
 import io.rankmesh.system.SystemActor;
 import java.util.Optional;
 

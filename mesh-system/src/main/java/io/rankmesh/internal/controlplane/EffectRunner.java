@@ -8,18 +8,18 @@ import akka.util.Timeout;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.DeadlineExpired;
 import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.protocol.FindPortReply;
+import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.time.Timers;
+import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.ProtocolMessage;
-import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostMessage.FindPortReply;
-import io.rankmesh.protocol.host.HostMessage.HostStopResult;
 import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
-import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
-import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.protocol.proc.ProcStopResult;
+import io.rankmesh.topology.ProcAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
@@ -134,8 +134,8 @@ public final class EffectRunner {
       timers.startSingleTimer(start.deadline(), new DeadlineExpired(start), start.after());
     } else if (effect instanceof Effect.CancelDeadline cancel) {
       timers.cancel(cancel.deadline());
-    } else if (effect instanceof Effect.AwaitOwner owner) {
-      subscriptions.await(resolver.resolveActorRef(owner.subscriber().reference()));
+    } else if (effect instanceof Effect.AwaitCreator creator) {
+      subscriptions.await(resolver.resolveActorRef(creator.subscriber().reference()));
     } else if (effect instanceof Effect.Reply reply) {
       reply.caller().accept(reply.report());
     } else if (effect instanceof Effect.Publish publish) {

@@ -2,8 +2,8 @@ package io.rankmesh.internal.controlplane;
 
 import akka.actor.typed.ActorRef;
 import io.rankmesh.internal.protocol.ControlTransport;
-import io.rankmesh.protocol.system.SystemMessage.Notification.ReplyInTransit;
-import io.rankmesh.protocol.system.SystemMessage.Notification.ReplyReturned;
+import io.rankmesh.internal.protocol.Notification.ReplyInTransit;
+import io.rankmesh.internal.protocol.Notification.ReplyReturned;
 
 /** Sends replies that grow with the size of a world to clients that repeat their requests. */
 public record LargeReplies(ControlTransport transport) {

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.controlplane;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

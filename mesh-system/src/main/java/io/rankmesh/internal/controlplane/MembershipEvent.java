@@ -1,8 +1,8 @@
 package io.rankmesh.internal.controlplane;
 
 import akka.actor.DeadLetterSuppression;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.topology.ProcAddress;
 import java.util.Set;
 
 /** A change of the cluster's nodes. Local to a node; never serialized. */

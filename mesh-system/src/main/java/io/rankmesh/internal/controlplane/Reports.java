@@ -9,24 +9,24 @@ import io.rankmesh.internal.controlplane.core.Supervision;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
+import io.rankmesh.internal.protocol.FindPortReply;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.JoinLocalReply;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.internal.wire.TypedSelection;
-import io.rankmesh.protocol.ProtocolMessage.Ack;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.Ack;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostMessage.FindPortReply;
-import io.rankmesh.protocol.host.HostMessage.HostStopResult;
-import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
 import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.HostStopResult;
+import io.rankmesh.protocol.host.ProcIncarnations;
 import io.rankmesh.protocol.system.HostReport;
+import io.rankmesh.protocol.system.JoinReply;
+import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.SystemMessage.JoinLocalReply;
-import io.rankmesh.protocol.system.SystemMessage.JoinReply;
-import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.time.Instant;
@@ -102,6 +102,9 @@ public final class Reports {
       procs.loading(one.proc(), one.incarnation(), one.progress());
     } else if (report instanceof HostReport.ProcStarted one) {
       procs.started(one.proc(), one.incarnation(), one.hostNode(), one.pid());
+      if (one.mustRejoin()) {
+        worlds.mustRejoin(one.proc(), one.incarnation());
+      }
     } else if (report instanceof HostReport.ProcsStarted many) {
       many.procs().stream()
           .forEach(p -> procs.started(p.proc(), p.incarnation(), many.hostNode(), many.pid()));

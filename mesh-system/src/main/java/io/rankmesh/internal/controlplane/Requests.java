@@ -3,26 +3,26 @@ package io.rankmesh.internal.controlplane;
 import static io.rankmesh.internal.controlplane.ControlPlaneCommand.NO_REPLY;
 
 import akka.actor.typed.ActorRef;
+import io.rankmesh.admin.EndedWorld;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.SystemSnapshot.EndedWorld;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.CreatorProbed;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.core.DurableCommits;
 import io.rankmesh.internal.controlplane.core.StoredWorlds;
 import io.rankmesh.internal.controlplane.core.Worlds;
+import io.rankmesh.internal.protocol.Notification;
+import io.rankmesh.internal.protocol.Notification.Unavailable;
+import io.rankmesh.internal.protocol.WorldUpdate;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.SystemMessage.Notification;
-import io.rankmesh.protocol.system.SystemMessage.Notification.Unavailable;
-import io.rankmesh.protocol.system.SystemMessage.StopReply;
-import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
-import io.rankmesh.protocol.system.SystemMessage.WorldSupervisionReply;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
-import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.protocol.system.UpsertWorldReply;
+import io.rankmesh.protocol.system.WorldSupervisionReply;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -73,10 +73,10 @@ public final class Requests {
 
   public Runnable onUpsertWorld(SystemMessage.UpsertWorld upsert) {
     UpsertWorldReply reply = worlds.upsert(upsert.request(), setup.now());
-    Optional<ProcAddress> owner = worlds.ownerOf(upsert.request().world());
-    if (reply instanceof UpsertWorldReply.Refused refused && owner.isPresent()) {
+    Optional<ProcAddress> creator = worlds.creatorOf(upsert.request().world());
+    if (reply instanceof UpsertWorldReply.Refused refused && creator.isPresent()) {
       Optional<Duration> silence =
-          subscriptions.silence(creator -> effects.addressOf(creator).equals(owner.get()));
+          subscriptions.silence(subscriber -> effects.addressOf(subscriber).equals(creator.get()));
       reply = new UpsertWorldReply.NameTaken(refused.refusal(), silence);
     }
     return tell(upsert.replyTo(), reply);
@@ -194,7 +194,8 @@ public final class Requests {
   }
 
   public Runnable onSnapshot(SystemMessage.Snapshot request) {
-    if (replies.confirmIfInTransit(request.replyTo())) { // saves taking the snapshot
+    // Build no snapshot that would not be sent.
+    if (replies.confirmIfInTransit(request.replyTo())) {
       return NO_REPLY;
     }
     SystemSnapshot snapshot = snapshot(request.filter(), request.filter().uid().isPresent());
@@ -260,12 +261,12 @@ public final class Requests {
 
   public void onSubscriptionExpired(SubscriptionExpired expired) {
     ActorRef<Notification> subscriber = expired.subscriber();
-    subscriptions.expire(subscriber, worlds.hasOwner(effects.addressOf(subscriber)));
+    subscriptions.expire(subscriber, worlds.isCreator(effects.addressOf(subscriber)));
   }
 
   public void onCreatorProbed(CreatorProbed probed) {
     ProcAddress creator = effects.addressOf(probed.creator());
     boolean isCutOff = commits.isOverdue() || worlds.hosts().areMostUnreachable();
-    subscriptions.onProbed(probed, isCutOff).ifPresent(how -> worlds.ownerLost(creator, how));
+    subscriptions.onProbed(probed, isCutOff).ifPresent(how -> worlds.creatorLost(creator, how));
   }
 }

@@ -3,7 +3,7 @@ package io.rankmesh.internal.controlplane;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.internal.controlplane.ControlPlaneCommand.CreatorProbed;
 import io.rankmesh.internal.controlplane.Membership.Presence;
-import io.rankmesh.protocol.system.SystemMessage.Notification;
+import io.rankmesh.internal.protocol.Notification;
 import io.rankmesh.system.SystemActor;
 import java.time.Duration;
 import java.util.HashMap;
@@ -70,8 +70,9 @@ final class SilentCreators {
   }
 
   /**
-   * Returns how the creator was lost, or nothing if it may return. If the control plane is itself
-   * cut off, the creator's timeout restarts, and is longer by one subscription timeout.
+   * Handles the result of probing a silent creator. Returns how the creator was lost, or empty if
+   * it may still return. If the control plane itself may be cut off, the creator is not to blame,
+   * so its timeout starts again, extended by one subscription timeout.
    */
   Optional<String> onProbed(
       ActorRef<Notification> subscriber, Presence presence, boolean isCutOff) {

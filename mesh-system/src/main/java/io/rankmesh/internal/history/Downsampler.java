@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A sequence of bounded length that covers all points ever added. The newest third is kept as it
- * is. Older points are merged into buckets of equal width, which doubles when they run out.
+ * A time series of bounded length that covers all points ever added. The newest points, up to a
+ * third of the capacity, are kept as they are. Older points are merged into buckets of equal width,
+ * and that width doubles whenever there are too many buckets.
  */
 final class Downsampler<T extends Downsampler.Point<T>> {
   static final int MIN_CAPACITY = 3;

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.history;
 
-import io.rankmesh.admin.WorldTimeline.TimelineEntry;
-import io.rankmesh.admin.WorldTimeline.TimelineEntry.Kind;
+import io.rankmesh.internal.diagnostics.WorldTimeline.TimelineEntry;
+import io.rankmesh.internal.diagnostics.WorldTimeline.TimelineEntry.Kind;
 import io.rankmesh.topology.RankSet;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 
 /**
- * A bounded list of timeline entries. Entries of one topic merge if they are close in time, or if
- * the list is full. Only if no topic repeats is an entry discarded, and never one of the first few
- * or the first failure.
+ * A bounded list of timeline entries. Entries of the same topic are merged if they are close in
+ * time, or if the list is full. An entry is discarded only if the list is full and no two entries
+ * have the same topic. The first few entries and the first failure are always kept.
  */
 final class Entries {
   static final int MAX_ENTRIES = 200;

@@ -1,10 +1,10 @@
 package io.rankmesh.internal.history;
 
+import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
-import io.rankmesh.admin.RankFailure.FailureGroup;
 import io.rankmesh.admin.WorldProblems;
-import io.rankmesh.admin.WorldTimeline.TimelineEntry.Kind;
+import io.rankmesh.internal.diagnostics.WorldTimeline.TimelineEntry.Kind;
 import io.rankmesh.internal.history.Entries.Entry;
 import io.rankmesh.internal.rootcause.FailureHistory;
 import java.time.Duration;

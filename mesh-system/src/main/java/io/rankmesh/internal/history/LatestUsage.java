@@ -2,9 +2,9 @@ package io.rankmesh.internal.history;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.admin.WorldUsage.Measure;
-import io.rankmesh.admin.WorldUsage.Usage;
-import io.rankmesh.admin.WorldUsage.UsageOutlier;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
+import io.rankmesh.internal.diagnostics.WorldUsage.UsageOutlier;
 import io.rankmesh.internal.history.LeakDetector.Leak;
 import io.rankmesh.topology.RankSet;
 import java.util.BitSet;
@@ -74,7 +74,10 @@ final class LatestUsage {
         .toList();
   }
 
-  /** Returns the ranks that leak as one outlier, with the figures of the largest leak. */
+  /**
+   * Returns one outlier for all ranks that appear to leak memory, with the figures of the largest
+   * leak.
+   */
   Optional<UsageOutlier> leak(boolean isOver) {
     List<Source> leaking = sources(isOver).filter(source -> source.leak().isPresent()).toList();
     RankSet ranks = RankSet.of(leaking.stream().flatMapToInt(one -> one.usage.ranks().stream()));

@@ -111,7 +111,10 @@ final class LeakDetector {
       }
     }
 
-    /** Returns whether the size has left its earlier range, and keeps its pace. */
+    /**
+     * Returns whether the memory size is growing steadily: its latest minimum exceeds the maximum
+     * of the first window, and the growth has not slowed down much.
+     */
     private boolean isSteady() {
       Window first = rising.get(0);
       Window middle = rising.get(RISES / 2);

@@ -2,9 +2,9 @@ package io.rankmesh.internal.history;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.admin.WorldUsage.Measure;
-import io.rankmesh.admin.WorldUsage.Usage;
-import io.rankmesh.admin.WorldUsage.UsageOutlier;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
+import io.rankmesh.internal.diagnostics.WorldUsage.UsageOutlier;
 import io.rankmesh.topology.RankSet;
 import java.util.Collections;
 import java.util.DoubleSummaryStatistics;

@@ -1,15 +1,15 @@
 package io.rankmesh.internal.history;
 
+import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
-import io.rankmesh.admin.RankFailure.FailureGroup;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
-import io.rankmesh.admin.WorldTimeline.TimelineEntry;
-import io.rankmesh.admin.WorldTimeline.TimelineEntry.Kind;
+import io.rankmesh.internal.diagnostics.WorldTimeline.TimelineEntry;
+import io.rankmesh.internal.diagnostics.WorldTimeline.TimelineEntry.Kind;
 import io.rankmesh.internal.history.Entries.Entry;
-import io.rankmesh.topology.ProcId.Incarnation;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.time.Instant;

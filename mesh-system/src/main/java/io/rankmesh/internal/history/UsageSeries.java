@@ -2,9 +2,9 @@ package io.rankmesh.internal.history;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.admin.WorldTimeline.Series;
-import io.rankmesh.admin.WorldUsage.Measure;
-import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.internal.diagnostics.WorldTimeline.Series;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
 import io.rankmesh.topology.RankSet;
 import java.time.Instant;
 import java.util.ArrayList;

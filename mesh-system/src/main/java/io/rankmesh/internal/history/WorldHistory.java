@@ -1,15 +1,16 @@
 package io.rankmesh.internal.history;
 
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.admin.WorldTimeline;
-import io.rankmesh.admin.WorldUsage;
-import io.rankmesh.admin.WorldUsage.Measure;
-import io.rankmesh.admin.WorldUsage.Usage;
-import io.rankmesh.admin.WorldUsage.UsageOutlier;
+import io.rankmesh.internal.diagnostics.WorldTimeline;
+import io.rankmesh.internal.diagnostics.WorldUsage;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
+import io.rankmesh.internal.diagnostics.WorldUsage.UsageOutlier;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
@@ -98,7 +99,7 @@ public final class WorldHistory {
     state
         .hosts()
         .forEach(host -> host.ranks().stream().forEach(rank -> hosts.put(rank, host.node())));
-    for (WorldSnapshot.ProcInfo proc : state.procs()) {
+    for (ProcInfo proc : state.procs()) {
       int rank = proc.proc().rank().value();
       String host = hosts.getOrDefault(rank, proc.node());
       if (!isKnown) {

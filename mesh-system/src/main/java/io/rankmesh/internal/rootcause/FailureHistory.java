@@ -1,7 +1,7 @@
 package io.rankmesh.internal.rootcause;
 
+import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.RankFailure;
-import io.rankmesh.admin.RankFailure.FailureGroup;
 import io.rankmesh.topology.RankSet;
 import java.time.Instant;
 import java.util.BitSet;

@@ -2,11 +2,11 @@ package io.rankmesh.internal.rootcause;
 
 import static java.util.Objects.requireNonNull;
 
+import io.rankmesh.admin.ErrorOrigin;
+import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
-import io.rankmesh.admin.RankFailure.ErrorOrigin;
-import io.rankmesh.admin.RankFailure.FailureGroup;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldProblems.Problem;
@@ -102,7 +102,10 @@ public final class RootCauses {
         .toList();
   }
 
-  /** Returns whether actors failed long before the first proc exited. */
+  /**
+   * Returns whether the group consists of actor failures that ended too long before the first exit
+   * of a proc to have caused that exit.
+   */
   private static boolean isOver(FailureGroup group, Optional<Instant> firstEnd) {
     return group.first().actor().isPresent()
         && firstEnd.filter(end -> group.last().plus(ACTOR_EFFECT).isBefore(end)).isPresent();

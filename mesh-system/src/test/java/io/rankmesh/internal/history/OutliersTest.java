@@ -1,9 +1,9 @@
 package io.rankmesh.internal.history;
 
-import static io.rankmesh.admin.WorldUsage.Measure.CPU;
-import static io.rankmesh.admin.WorldUsage.Measure.HEAP;
-import static io.rankmesh.admin.WorldUsage.Measure.MEMORY;
-import static io.rankmesh.admin.WorldUsage.Measure.WAIT;
+import static io.rankmesh.internal.diagnostics.WorldUsage.Measure.CPU;
+import static io.rankmesh.internal.diagnostics.WorldUsage.Measure.HEAP;
+import static io.rankmesh.internal.diagnostics.WorldUsage.Measure.MEMORY;
+import static io.rankmesh.internal.diagnostics.WorldUsage.Measure.WAIT;
 import static io.rankmesh.internal.history.Job.MB;
 import static io.rankmesh.internal.history.Job.START;
 import static io.rankmesh.internal.history.Job.WORLD;
@@ -11,11 +11,11 @@ import static io.rankmesh.internal.history.Job.exit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.admin.WorldTimeline.TimelineEntry;
-import io.rankmesh.admin.WorldTimeline.TimelineEntry.Kind;
-import io.rankmesh.admin.WorldUsage.Measure;
-import io.rankmesh.admin.WorldUsage.Usage;
-import io.rankmesh.admin.WorldUsage.UsageOutlier;
+import io.rankmesh.internal.diagnostics.WorldTimeline.TimelineEntry;
+import io.rankmesh.internal.diagnostics.WorldTimeline.TimelineEntry.Kind;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
+import io.rankmesh.internal.diagnostics.WorldUsage.UsageOutlier;
 import io.rankmesh.topology.RankSet;
 import java.util.List;
 import java.util.Map;

@@ -5,19 +5,20 @@ import static io.rankmesh.internal.history.Job.WORLD;
 import static io.rankmesh.internal.history.Job.exit;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
-import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.FailedActor;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.admin.WorldTimeline.TimelineEntry;
-import io.rankmesh.admin.WorldTimeline.TimelineEntry.Kind;
+import io.rankmesh.internal.diagnostics.WorldTimeline.TimelineEntry;
+import io.rankmesh.internal.diagnostics.WorldTimeline.TimelineEntry.Kind;
 import io.rankmesh.internal.rootcause.RootCauses;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import java.util.List;
@@ -152,8 +153,8 @@ class TimelineTest {
   @DisplayName("a state reveals the failures and restarts that were missed, once")
   void catchesUpFromAState() {
     RankFailure failure = RankFailure.ofProc(WORLD.proc(0), exit(3), START.plusSeconds(10), "a", 1);
-    WorldSnapshot.ProcInfo restarted =
-        new WorldSnapshot.ProcInfo(
+    ProcInfo restarted =
+        new ProcInfo(
             WORLD.proc(0),
             new Incarnation(9, 1),
             "a",

@@ -1,16 +1,16 @@
 package io.rankmesh.internal.history;
 
-import static io.rankmesh.admin.WorldUsage.Measure.CPU;
-import static io.rankmesh.admin.WorldUsage.Measure.MEMORY;
+import static io.rankmesh.internal.diagnostics.WorldUsage.Measure.CPU;
+import static io.rankmesh.internal.diagnostics.WorldUsage.Measure.MEMORY;
 import static io.rankmesh.internal.history.Job.START;
 import static io.rankmesh.internal.history.Job.WORLD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.admin.WorldTimeline.Series;
-import io.rankmesh.admin.WorldUsage.Measure;
-import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.internal.diagnostics.WorldTimeline.Series;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
 import io.rankmesh.topology.RankSet;
 import java.time.Instant;
 import java.util.List;

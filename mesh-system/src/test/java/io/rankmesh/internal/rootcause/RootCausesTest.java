@@ -2,10 +2,10 @@ package io.rankmesh.internal.rootcause;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
-import io.rankmesh.admin.RankFailure.FailureGroup;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldProblems.Problem;

@@ -1,22 +1,22 @@
 package io.rankmesh.internal.host.core;
 
-import static io.rankmesh.admin.Inspection.ChildState.FAILED;
-import static io.rankmesh.admin.Inspection.ChildState.KILLED;
-import static io.rankmesh.admin.Inspection.ChildState.READY;
-import static io.rankmesh.admin.Inspection.ChildState.RUNNING;
-import static io.rankmesh.admin.Inspection.ChildState.STARTING;
-import static io.rankmesh.admin.Inspection.ChildState.STOPPED;
-import static io.rankmesh.admin.Inspection.ChildState.STOPPING;
+import static io.rankmesh.internal.diagnostics.ChildState.FAILED;
+import static io.rankmesh.internal.diagnostics.ChildState.KILLED;
+import static io.rankmesh.internal.diagnostics.ChildState.READY;
+import static io.rankmesh.internal.diagnostics.ChildState.RUNNING;
+import static io.rankmesh.internal.diagnostics.ChildState.STARTING;
+import static io.rankmesh.internal.diagnostics.ChildState.STOPPED;
+import static io.rankmesh.internal.diagnostics.ChildState.STOPPING;
 
-import io.rankmesh.admin.Inspection.ChildState;
-import io.rankmesh.admin.Inspection.HostProcs.HostProc;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
-import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.admin.Signal;
+import io.rankmesh.internal.diagnostics.ChildState;
+import io.rankmesh.internal.diagnostics.HostProcs.HostProc;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
-import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.protocol.host.ProcIncarnations;
+import io.rankmesh.topology.ProcIncarnation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -94,8 +94,9 @@ public final class Child {
   }
 
   /**
-   * Returns whether a client's signal is passed on to the process. A JVM gets only user signals,
-   * and would die of them until it has installed its handlers, before it joins.
+   * Returns whether a client's signal is passed on to the process. A program gets any signal. A JVM
+   * gets only SIGUSR1 and SIGUSR2, and only after it has joined, because they would kill it before
+   * it has installed its handlers.
    */
   public boolean accepts(Signal signal) {
     return launch.isProgram() || (hasJoined && (signal == Signal.USR1 || signal == Signal.USR2));
@@ -116,7 +117,10 @@ public final class Child {
     givenUp = Optional.of(how);
   }
 
-  /** Records how the host is about to stop the child. A weaker step than before is ignored. */
+  /**
+   * Marks the child as stopping, and records the step that the host is about to take to stop it. If
+   * a more forceful step has already been recorded, that one is kept.
+   */
   void stoppingBy(Step next) {
     step = next.compareTo(step) > 0 ? next : step;
     state = STOPPING;

@@ -3,19 +3,19 @@ package io.rankmesh.internal.host.core;
 import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.Inspection.ChildState;
-import io.rankmesh.admin.Inspection.HostProcs;
-import io.rankmesh.admin.Inspection.HostProcs.HostProc;
 import io.rankmesh.admin.ProcExit;
-import io.rankmesh.admin.ShutdownReport.ProcTermination;
-import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
+import io.rankmesh.internal.diagnostics.ChildState;
+import io.rankmesh.internal.diagnostics.HostProcs;
+import io.rankmesh.internal.diagnostics.HostProcs.HostProc;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
-import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
+import io.rankmesh.protocol.host.ProcIncarnations;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldUid;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -48,7 +48,10 @@ public final class ChildTable {
   /** The incarnations that this host has started, by world. Kept until the world is stopped. */
   private final Map<WorldId, IncarnationHistory> histories = new HashMap<>();
 
-  /** The last incarnations of the previous mesh. A mesh restored from it may request them again. */
+  /**
+   * The last incarnation of each proc of the mesh that this host served before. They must not start
+   * a second time if a mesh that was restored from that mesh's state requests them again.
+   */
   private Set<ProcIncarnation> ofFormerMesh = Set.of();
 
   /** A stop of one world, or of all worlds, and the procs whose exit it waits for. */
@@ -229,8 +232,8 @@ public final class ChildTable {
   }
 
   /**
-   * Records how the host is about to stop the proc. A weaker step than before is ignored. Returns
-   * false if the proc has exited.
+   * Records how the host is about to stop the proc. If a more forceful step has already been
+   * recorded, that one is kept. Returns false if the proc has exited.
    */
   public boolean stoppingBy(ProcIncarnation proc, Step step) {
     Optional<Child> child = running(proc);
@@ -421,7 +424,8 @@ public final class ChildTable {
     }
 
     /**
-     * Forgets the incarnations up to a number, except those that run. Returns whether any is left.
+     * Forgets the incarnations with numbers up to {@code upTo}, except those of running procs.
+     * Returns whether the history still has entries.
      */
     boolean forget(long upTo, Set<ProcId> running) {
       newest

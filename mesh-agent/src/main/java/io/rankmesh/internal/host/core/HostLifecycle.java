@@ -1,9 +1,9 @@
 package io.rankmesh.internal.host.core;
 
 import io.rankmesh.admin.ProcExit;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostMessage.Extent;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.util.HashSet;
 import java.util.Optional;

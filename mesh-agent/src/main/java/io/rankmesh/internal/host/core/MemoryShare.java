@@ -25,7 +25,8 @@ public record MemoryShare(int jvms, long heapBytes, Optional<String> shortage) {
    * @param others the shares of the worlds that the host already has
    */
   public static MemoryShare of(int jvms, long totalBytes, List<MemoryShare> others) {
-    long hostBytes = totalBytes / 4 + OVERHEAD_BYTES; // a JVM's default heap is a quarter
+    // The host's own JVM has a quarter of the memory as its default heap.
+    long hostBytes = totalBytes / 4 + OVERHEAD_BYTES;
     long takenBytes = others.stream().mapToLong(MemoryShare::bytes).sum();
     long roomBytes = Math.max(0, totalBytes - hostBytes - takenBytes);
     long heapsBytes =

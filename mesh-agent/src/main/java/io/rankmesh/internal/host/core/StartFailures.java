@@ -1,6 +1,6 @@
 package io.rankmesh.internal.host.core;
 
-import io.rankmesh.protocol.host.ServiceReport.FailedStarts;
+import io.rankmesh.internal.protocol.ServiceReport.FailedStarts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -38,8 +38,8 @@ public final class StartFailures {
   }
 
   /**
-   * Records that a member has settled. The backoff keeps its length, because other ranks may still
-   * fail.
+   * Removes a rank from the failed ones, because its member has started successfully. The backoff
+   * is not reset, because other ranks may still fail.
    */
   public void started(int rank) {
     ranks.remove(rank);

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.host.core;
 
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 
 /**

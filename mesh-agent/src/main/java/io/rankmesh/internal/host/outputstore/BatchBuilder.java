@@ -4,7 +4,7 @@ import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.RankOutput.Bytes;
 import io.rankmesh.admin.RankOutput.Lost;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Comparator;

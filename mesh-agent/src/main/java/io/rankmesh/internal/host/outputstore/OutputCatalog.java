@@ -2,7 +2,7 @@ package io.rankmesh.internal.host.outputstore;
 
 import io.rankmesh.internal.subprocess.pipes.Spool;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.util.Collection;
 import java.util.HashMap;

@@ -8,7 +8,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.subprocess.pipes.Spool;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.host.HostMessage.ReadOutput;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,10 @@ final class OutputServer {
   /** New output is collected for this long, so that a reply contains more than one line. */
   private static final Duration LINGER = Duration.ofMillis(10);
 
-  /** How long clients have to read the output of the forgotten procs of a stopped world. */
+  /**
+   * How long clients can still read the output of a stopped world's procs that the host no longer
+   * keeps a record of.
+   */
   private static final Duration WORLD_KEPT = Duration.ofMinutes(1);
 
   /** Time after which the host warns that a reader has not contacted it. */
@@ -70,7 +73,10 @@ final class OutputServer {
   /** A spool has changed. Sent once after the server has begun to listen. */
   record Changed() implements Command {}
 
-  /** Completes {@code read} when the present readers have all their output. */
+  /**
+   * Completes {@code read} when the clients that are currently reading have received all their
+   * output.
+   */
   record AwaitReaders(CompletableFuture<Done> read) implements Command {}
 
   private record Flush() implements Command {}

@@ -14,7 +14,7 @@ import io.rankmesh.internal.subprocess.pipes.Spool;
 import io.rankmesh.internal.subprocess.pipes.SpoolDirectory;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.host.HostMessage.ReadOutput;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.Optional;

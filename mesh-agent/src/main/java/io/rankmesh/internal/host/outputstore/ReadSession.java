@@ -1,11 +1,11 @@
 package io.rankmesh.internal.host.outputstore;
 
+import io.rankmesh.internal.protocol.OutputBatch;
+import io.rankmesh.internal.protocol.OutputSelection;
+import io.rankmesh.internal.protocol.OutputSelection.OfRanks;
+import io.rankmesh.internal.protocol.OutputSelection.OfReader;
 import io.rankmesh.internal.subprocess.pipes.Spool.LastLines;
 import io.rankmesh.internal.subprocess.pipes.Spool.Position;
-import io.rankmesh.protocol.host.HostMessage.OutputBatch;
-import io.rankmesh.protocol.host.HostMessage.OutputSelection;
-import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfRanks;
-import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfReader;
 import io.rankmesh.protocol.host.HostMessage.ReadOutput;
 import io.rankmesh.topology.ProcId;
 import java.util.ArrayDeque;

@@ -1,12 +1,12 @@
 package io.rankmesh.internal.host.outputstore;
 
+import io.rankmesh.internal.protocol.OutputSelection;
+import io.rankmesh.internal.protocol.OutputSelection.OfRanks;
+import io.rankmesh.internal.protocol.OutputSelection.OfReader;
 import io.rankmesh.internal.subprocess.pipes.Spool;
 import io.rankmesh.internal.subprocess.pipes.Spool.Position;
-import io.rankmesh.protocol.host.HostMessage.OutputSelection;
-import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfRanks;
-import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfReader;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.ProcIncarnation;
+import io.rankmesh.topology.WorldUid;
 import java.util.Optional;
 
 /**

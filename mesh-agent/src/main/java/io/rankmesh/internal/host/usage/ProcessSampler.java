@@ -6,10 +6,10 @@ import static java.util.stream.Collectors.toSet;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
-import io.rankmesh.admin.WorldUsage.Measure;
-import io.rankmesh.admin.WorldUsage.Usage;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
 import io.rankmesh.internal.host.usage.UsageSampler.ProcProcess;
 import io.rankmesh.internal.os.ProcessTable;
 import io.rankmesh.internal.os.ProcessTreeMeter;
@@ -17,7 +17,7 @@ import io.rankmesh.internal.os.ProcessTreeMeter.TreeUsage;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.IntrospectMessage.ProcUsage;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +34,10 @@ import java.util.concurrent.Executor;
  * are asked for the rest. Accessed only by the sampler's thread.
  */
 final class ProcessSampler {
-  /** How long a sample waits for JVMs. Constant, because the next sample uses late replies. */
+  /**
+   * How long a sample waits for the replies of JVM procs. It need not be configurable, because a
+   * late reply is used in the next sample.
+   */
   private static final Duration REPLY_WAIT = Duration.ofMillis(250);
 
   /** Time after which a request counts as lost. Exceeds the pauses that a proc survives. */

@@ -11,9 +11,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The destinations of one epoch and their numbers. The table grows while its destinations have
- * messages in transit, up to {@value #TABLE}. The low bits of a number are its place in the table,
- * and the high bits tell the successive destinations of a place apart.
+ * Gives each destination of a link a number, which frames carry instead of its name for the rest of
+ * the epoch. The table has up to {@value #TABLE} slots, and reuses those of destinations without
+ * messages in transit. The low bits of a number are the slot, and the high bits distinguish the
+ * destinations that have used that slot.
  */
 final class Destinations {
   static final int TABLE = 65_536;

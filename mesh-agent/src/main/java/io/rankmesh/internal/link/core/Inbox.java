@@ -32,7 +32,9 @@ public final class Inbox {
   private final ReceivedEcho echo;
   private final Runnable wake;
   private volatile long begun;
-  private volatile long awaited; // the sender waits for the messages up to this count
+
+  /** The count of begun messages up to which the sender wants a prompt ack. */
+  private volatile long awaited;
 
   private long taken;
   private long reported;

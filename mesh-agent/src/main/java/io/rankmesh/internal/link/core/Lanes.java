@@ -369,7 +369,8 @@ final class Lanes {
     queued -= envelopes.size();
     envelopes.forEach(message -> message.sent = true);
     batch.completed.addAll(envelopes);
-    envelopes.clear(); // a slow receiver must not keep the envelopes of the others
+    // Otherwise, an envelope that waits for a slow receiver would keep the others in memory.
+    envelopes.clear();
     lane.transfer = null;
   }
 }

@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.core.Destinations.Destination;
+import io.rankmesh.internal.protocol.ReturnedMessage;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.ProcId;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -65,7 +65,8 @@ final class Reassembly {
       if (fits) {
         arrays.add(new byte[bytes]);
       }
-    } catch (OutOfMemoryError e) { // nothing is inconsistent, and the sender gets the reason
+    } catch (OutOfMemoryError e) {
+      // The link remains usable: the message is rejected, and its sender is told why.
       fits = false;
       arrays.clear();
     }

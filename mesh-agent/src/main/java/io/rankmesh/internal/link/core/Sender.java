@@ -8,8 +8,8 @@ import io.rankmesh.actor.FailureCause.NodeUnreachable;
 import io.rankmesh.actor.FailureCause.Overflow;
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.actor.FailureCause.TimedOut;
-import io.rankmesh.admin.MeshLinks.LinkStats;
-import io.rankmesh.admin.MeshLinks.LinkStats.State;
+import io.rankmesh.internal.diagnostics.LinkStats;
+import io.rankmesh.internal.diagnostics.LinkStats.State;
 import io.rankmesh.internal.link.core.LinkAck.EchoState;
 import java.time.Duration;
 import java.util.HashSet;
@@ -206,8 +206,8 @@ public final class Sender {
   }
 
   /**
-   * Closes the link after the final ack of an exiting node, and answers with a FIN. The ack makes
-   * the outcomes certain, because the node has accepted nothing in a later epoch.
+   * Closes the link after the final ack of an exiting node, and answers with a FIN. That node
+   * accepts no more frames, so its final ack shows for certain which messages were delivered.
    */
   private void onFinalAck(LinkAck ack, FailureCause why, long now) {
     boolean isCurrent = ack.epoch() == epoch;

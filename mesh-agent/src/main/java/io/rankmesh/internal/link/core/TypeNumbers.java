@@ -29,7 +29,7 @@ final class TypeNumbers {
     return true;
   }
 
-  /** Returns the number of the type that was added last, or of an earlier one. */
+  /** Returns the number that {@link #add} has assigned to a type. */
   int numberOf(PayloadType type) {
     return requireNonNull(numbers.get(type));
   }

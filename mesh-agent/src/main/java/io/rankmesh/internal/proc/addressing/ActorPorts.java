@@ -2,8 +2,8 @@ package io.rankmesh.internal.proc.addressing;
 
 import akka.Done;
 import akka.actor.typed.ActorRef;
+import io.rankmesh.actor.CastPoint;
 import io.rankmesh.actor.Ports;
-import io.rankmesh.actor.Ports.CastPoint;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.topology.ActorId;

@@ -2,10 +2,10 @@ package io.rankmesh.internal.proc.addressing;
 
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.NoSuchName;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.MeshName;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcAddress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -29,20 +29,20 @@ import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcClient;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.Keepalives;
+import io.rankmesh.internal.protocol.ReturnedMessage;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.telemetry.Trace;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
-import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
-import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -289,8 +289,9 @@ public final class ProcMessaging implements LinkedProc {
   }
 
   /**
-   * Lets refusals name the proc as missing, so that no sender takes the end of its actors for a
-   * normal stop.
+   * Marks the proc as stopping. Messages to its terminated actors are then returned with the proc,
+   * not the actor, as the missing name, so that senders don't conclude that the actor has stopped
+   * normally.
    */
   public void markStopping() {
     isStopping = true;

@@ -99,7 +99,10 @@ public record ActorRequests(
     create.replyTo().tell(create(create));
   }
 
-  /** Stops an actor without waiting for it. A failed one counts as stopped afterwards. */
+  /**
+   * Stops an actor without waiting for its termination. If the actor has already failed, its status
+   * changes to stopped.
+   */
   public void onStop(ResourceMessage.Stop stop) {
     ActorId actor = actor(stop.name());
     if (ledger.isRunning(actor, Optional.empty())) {

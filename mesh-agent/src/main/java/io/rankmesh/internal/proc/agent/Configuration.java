@@ -2,10 +2,10 @@ package io.rankmesh.internal.proc.agent;
 
 import akka.actor.typed.ActorRef;
 import io.rankmesh.internal.proc.ProcMode;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
 import io.rankmesh.protocol.proc.MeshAgentMessage.ConfigureReply;
-import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Rank;
 import java.util.Optional;

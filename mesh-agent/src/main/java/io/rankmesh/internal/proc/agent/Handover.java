@@ -16,7 +16,7 @@ import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
 import io.rankmesh.internal.proc.lifecycle.MailboxMarker;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.proc.ProcMessage.HandOver;
-import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.topology.ProcAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -88,7 +88,10 @@ public final class Handover {
     }
   }
 
-  /** Adds the deadlines of a grace period that begins now. Returns false unless it is shorter. */
+  /**
+   * Starts the timers for another grace period, counted from now, if it is shorter than the
+   * original one. Returns whether it is shorter.
+   */
   boolean shorten(Duration other) {
     boolean isShorter = other.compareTo(gracePeriod) < 0;
     if (isShorter) {
@@ -120,8 +123,9 @@ public final class Handover {
   }
 
   /**
-   * Asks the actor to stop when it has replied to its asks. One with a stop message is asked at
-   * once, because it may hold back replies until then.
+   * Handles an actor that has finished its mailbox, by asking it to stop once it has replied to its
+   * asks. An actor that has a stop message is asked at once, because it may hold back its replies
+   * until it gets that message.
    */
   public void onHandedOver(ProcAgentCommand.HandedOver done) {
     actors

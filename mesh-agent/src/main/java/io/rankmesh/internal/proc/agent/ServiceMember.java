@@ -19,13 +19,13 @@ import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
 import io.rankmesh.internal.proc.lifecycle.UserCode;
 import io.rankmesh.internal.telemetry.ServiceTelemetry;
 import io.rankmesh.internal.time.Timers;
-import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ResourceMessage.RankStatus;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
-import io.rankmesh.topology.ValueMesh.ValueOverlay;
+import io.rankmesh.topology.ValueOverlay;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -51,14 +51,14 @@ public final class ServiceMember<M> {
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(3);
 
   /**
-   * A member that runs for this long has started well, and one that takes longer to restart is
-   * loading.
+   * A member that has run for this long counts as successfully started. A member whose restart
+   * takes longer than this is reported as loading.
    */
   private static final Duration SETTLING_TIME = Duration.ofSeconds(3);
 
   /**
-   * The number of quick failures in a row after which a member is failing. One slow start that
-   * fails is enough.
+   * The number of consecutive failed starts after which a member is reported as failing. A single
+   * failed start is enough if it has taken longer than the settling time.
    */
   private static final int MAX_FAILED_STARTS = 3;
 
@@ -163,8 +163,9 @@ public final class ServiceMember<M> {
   }
 
   /**
-   * Handles the start of any actor of the proc. A failing member must also settle before it counts
-   * as serving.
+   * Handles the start of an actor, and ignores it unless it is the service's member. A member that
+   * was loading is reported as serving at once. One that was failing must first run for the
+   * settling time.
    */
   public void onBegan(ProcAgentCommand.ActorBegan began) {
     if (began.actor().equals(id) && actors.find(began.ref()).isPresent()) {

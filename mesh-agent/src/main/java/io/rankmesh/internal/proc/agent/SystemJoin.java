@@ -9,13 +9,13 @@ import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.protocol.MessageAdapters;
 import io.rankmesh.internal.time.Timers;
+import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.ProtocolMessage.Ack;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.system.JoinReply;
+import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.SystemMessage.JoinReply;
-import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
 import java.time.Duration;
 
 /**

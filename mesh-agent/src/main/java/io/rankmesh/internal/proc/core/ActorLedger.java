@@ -3,11 +3,11 @@ package io.rankmesh.internal.proc.core;
 import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.actor.Status;
-import io.rankmesh.admin.Inspection.ActorInfo;
+import io.rankmesh.admin.ActorInfo;
+import io.rankmesh.internal.protocol.MemberState;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
-import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
-import io.rankmesh.protocol.proc.ProcMessage.MemberState;
 import io.rankmesh.protocol.proc.ResourceMessage.RankStatus;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceState;
@@ -15,7 +15,7 @@ import io.rankmesh.protocol.proc.ResourceMessage.ResourceState.ActorState;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Rank;
-import io.rankmesh.topology.ValueMesh.ValueOverlay;
+import io.rankmesh.topology.ValueOverlay;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
@@ -145,8 +145,8 @@ public final class ActorLedger {
   }
 
   /**
-   * Lets an exception during the start of an actor count as a failure of that actor, and not of its
-   * spawn.
+   * Marks an actor as started before its behaviour exists, so that an exception during its start
+   * counts as an ordinary failure of the actor instead of a failed spawn.
    */
   public void superviseStart(ActorId actor) {
     runningEntry(actor).hasBegun = true;

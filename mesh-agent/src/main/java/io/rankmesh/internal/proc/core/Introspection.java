@@ -1,9 +1,9 @@
 package io.rankmesh.internal.proc.core;
 
 import io.rankmesh.actor.Status;
-import io.rankmesh.admin.Inspection.ActorChildren;
-import io.rankmesh.admin.Inspection.ActorInfo;
-import io.rankmesh.admin.Inspection.ProcSnapshot;
+import io.rankmesh.admin.ActorChildren;
+import io.rankmesh.admin.ActorInfo;
+import io.rankmesh.admin.ProcSnapshot;
 import io.rankmesh.protocol.proc.IntrospectMessage.IntrospectReply;
 import io.rankmesh.protocol.proc.IntrospectMessage.IntrospectReply.ProcNode;
 import io.rankmesh.protocol.proc.ProcMessage;

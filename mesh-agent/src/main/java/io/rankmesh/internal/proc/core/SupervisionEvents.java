@@ -1,6 +1,6 @@
 package io.rankmesh.internal.proc.core;
 
-import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.topology.ActorId;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -2,9 +2,9 @@ package io.rankmesh.internal.proc.inspection;
 
 import io.rankmesh.actor.ActorRuntime.PeerProgress;
 import io.rankmesh.actor.ActorRuntime.PeerWait;
-import io.rankmesh.admin.WorldStacks.Activity;
-import io.rankmesh.admin.WorldStacks.Activity.State;
-import io.rankmesh.admin.WorldStacks.RankActivity;
+import io.rankmesh.internal.diagnostics.Activity;
+import io.rankmesh.internal.diagnostics.Activity.State;
+import io.rankmesh.internal.diagnostics.RankActivity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -39,8 +39,9 @@ final class HandlerSampler {
           ManagementFactory.getThreadMXBean().getThreadInfo(ids, Integer.MAX_VALUE);
       for (int i = 0; i < threads.length; i++) {
         Observation before = running.get(i);
-        // A very short handler ends before the dump does. Later rounds therefore only require that
-        // the actor last ran on the dumped thread.
+        // A very short handler ends before the thread dump does. In the second half of the rounds,
+        // a dump is therefore accepted if the actor last ran on that thread, even for another
+        // message.
         boolean isSameActor =
             round < ROUNDS / 2
                 ? before.isCurrent()

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.proc.inspection;
 
 import akka.actor.typed.ActorSystem;
-import io.rankmesh.admin.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
 import io.rankmesh.internal.link.Links;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;

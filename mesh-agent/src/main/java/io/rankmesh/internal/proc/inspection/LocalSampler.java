@@ -4,8 +4,8 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.stream.Collectors.groupingBy;
 
 import akka.actor.typed.ActorSystem;
-import io.rankmesh.admin.WorldUsage.Measure;
-import io.rankmesh.admin.WorldUsage.Usage;
+import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
+import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
 import io.rankmesh.internal.os.ProcessTable;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.topology.ProcId;

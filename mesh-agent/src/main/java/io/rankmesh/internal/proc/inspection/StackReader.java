@@ -4,12 +4,12 @@ import akka.actor.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import io.rankmesh.actor.ActorRuntime.PeerProgress;
-import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.admin.WorldStacks.Activity;
-import io.rankmesh.admin.WorldStacks.Activity.State;
-import io.rankmesh.admin.WorldStacks.ActorProgress;
-import io.rankmesh.admin.WorldStacks.AskProgress;
-import io.rankmesh.admin.WorldStacks.RankActivity;
+import io.rankmesh.internal.diagnostics.Activity;
+import io.rankmesh.internal.diagnostics.Activity.State;
+import io.rankmesh.internal.diagnostics.ActorProgress;
+import io.rankmesh.internal.diagnostics.AskProgress;
+import io.rankmesh.internal.diagnostics.RankActivity;
+import io.rankmesh.internal.diagnostics.WorldStacks;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.lifecycle.ActorCells;
 import io.rankmesh.internal.proc.lifecycle.ActorGuard;
@@ -253,8 +253,9 @@ public final class StackReader {
   }
 
   /**
-   * Returns the newest ask to which the actor has not replied. One that has timed out counts until
-   * all actors here have replied to a later one.
+   * Returns the newest ask to which the actor on this rank has not replied, preferring asks that
+   * are still open. An ask that has timed out is considered only until all members on this node
+   * have replied to a later one.
    */
   private Optional<AskProgress> owed(String actor, int rank) {
     List<AskProgress> newestFirst =

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.proc.inspection;
 
 import io.rankmesh.admin.StackTrace;
-import io.rankmesh.admin.WorldStacks.Activity.State;
+import io.rankmesh.internal.diagnostics.Activity.State;
 import io.rankmesh.internal.proc.lifecycle.ActorThread.Observation;
 import io.rankmesh.internal.stacks.ThreadStacks;
 import io.rankmesh.topology.ActorId;
@@ -23,8 +23,8 @@ final class ThreadDump {
   private final Function<ThreadInfo, String> ranOn;
 
   /**
-   * For the ID of each thread whose lock actors wait for, when the earliest of these actors became
-   * busy.
+   * Maps the ID of each thread that holds a lock which actors wait for to the time at which the
+   * earliest of these actors became busy.
    */
   private final Map<Long, Long> holders = new HashMap<>();
 
@@ -97,7 +97,8 @@ final class ThreadDump {
     String name =
         actor == null ? "thread " + holder.getThreadName() : actor.source().actor().toString();
     Optional<String> place = StackTrace.userFrame(holder.getStackTrace());
-    // Unlike an explicit lock, a monitor can't be left over from an earlier message.
+    // An explicit lock may have been left locked by an earlier message on the holder's thread. A
+    // monitor can't, because it is released when its synchronized block ends.
     boolean isMonitor = thread.getThreadState() == Thread.State.BLOCKED;
     boolean mayBeOlder = place.isEmpty() || (actor != null && isYoungerThanWaiters(holder, actor));
     String earlier = isMonitor || !mayBeOlder ? "" : ranOn.apply(holder);

@@ -9,7 +9,7 @@ import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.admin.Inspection.ActorChildren;
+import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.internal.time.AwakeClock;
@@ -102,8 +102,9 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   }
 
   /**
-   * Lets a {@link Stop} pass the messages ahead of it. An actor that has work to finish still gets
-   * those that were sent to its ActorRef, such as the replies of its journal.
+   * Makes the actor stop without first handling the messages that are ahead of the {@link Stop} in
+   * its mailbox. An actor that has work to finish still gets messages that were sent directly to
+   * its ActorRef, such as the replies of its journal.
    */
   void makeStopUrgent() {
     skipsDeliveries = true;

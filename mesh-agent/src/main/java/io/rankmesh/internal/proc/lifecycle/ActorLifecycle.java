@@ -12,7 +12,7 @@ import io.rankmesh.actor.ActorRuntime;
 import io.rankmesh.actor.FailureCause.OwnerTimedOut;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.ServiceSpec;
-import io.rankmesh.admin.Inspection.ActorChildren;
+import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcAgentCommand.StopRequest;
@@ -25,10 +25,10 @@ import io.rankmesh.internal.proc.core.Keepalives;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.Timers;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult;
-import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
-import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.ProcMessage.FindMember;
 import io.rankmesh.protocol.system.SystemMessage.ReportCheckpoint;
 import io.rankmesh.topology.ActorId;
@@ -59,7 +59,7 @@ public final class ActorLifecycle {
   public static final String RAISE_SHUTDOWN_TIMEOUT =
       "raise akka.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout";
 
-  /** The assumed upper bound of the time between the arrival of a request and its handling. */
+  /** The longest time that a stop request is assumed to have waited in the agent's mailbox. */
   private static final Duration IN_AGENTS_MAILBOX = Duration.ofSeconds(1);
 
   private static final String ORPHANED =
@@ -109,7 +109,7 @@ public final class ActorLifecycle {
       ActorGuard<?> guard,
       GuardedRuntime runtime,
       Class<?> messages) {
-    /** Asks the actor to stop after its mailbox. */
+    /** Asks the actor to stop once it has handled the messages that are now in its mailbox. */
     public void askToStop() {
       ref.tell(new ActorGuard.Stop());
     }

@@ -41,7 +41,9 @@ public final class ElasticExecutor extends ExecutorServiceConfigurator {
 
   @Override
   public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory factory) {
-    ActorErrors.refillReserve(); // now, because the first error may be a full heap
+    // Reserve the spare memory now, because the first error may be an OutOfMemoryError.
+    ActorErrors.refillReserve();
+    // OutOfMemoryError
     return () -> ElasticPool.start(size, named(threads, id), ActorErrors::terminated);
   }
 

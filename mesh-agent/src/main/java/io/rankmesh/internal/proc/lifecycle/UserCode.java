@@ -3,7 +3,7 @@ package io.rankmesh.internal.proc.lifecycle;
 import akka.actor.ActorInitializationException;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.internal.error.Throwables;
-import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 
 /** Formats the failures of the user's code for reports. */
 public final class UserCode {

@@ -132,8 +132,8 @@ public record JvmCommand(
   /**
    * Returns the command line with the options of a world, which override those of the mesh. If the
    * world or the environment selects a garbage collector, that of the mesh and its tuning are
-   * omitted, because a JVM refuses two. So is a heap size that would override that of the
-   * environment.
+   * omitted, because a JVM refuses two. The mesh's heap size is also omitted if the environment
+   * sets one.
    *
    * @param variables those that the JVM gets in addition to the environment of this one
    */

@@ -2,7 +2,7 @@ package io.rankmesh.internal.subprocess.environment;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import java.util.Collections;

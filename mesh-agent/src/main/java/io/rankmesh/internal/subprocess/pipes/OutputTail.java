@@ -1,6 +1,6 @@
 package io.rankmesh.internal.subprocess.pipes;
 
-import io.rankmesh.admin.RankOutput.LineDecoder;
+import io.rankmesh.internal.os.LineDecoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

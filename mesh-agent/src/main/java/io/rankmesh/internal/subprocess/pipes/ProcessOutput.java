@@ -1,8 +1,8 @@
 package io.rankmesh.internal.subprocess.pipes;
 
-import io.rankmesh.admin.RankOutput.LineDecoder;
 import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.os.LineDecoder;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;

@@ -30,8 +30,8 @@ public final class Spool {
   public static final int MAX_CHUNK_BYTES = BLOCK_BYTES / 2 - HEADER_BYTES;
 
   /**
-   * Extra blocks in a spool that waits for its reader. They take what is left in the pipes when the
-   * process exits.
+   * The number of extra blocks in a spool that keeps its bytes for a reader. They hold the output
+   * that is still in the pipes when the process exits.
    */
   private static final int RESERVE_BLOCKS = 32;
 

@@ -2,9 +2,9 @@ package io.rankmesh.internal.subprocess.python;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import io.rankmesh.admin.WorldStacks.Activity;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.RetryingPool;
+import io.rankmesh.internal.diagnostics.Activity;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.internal.subprocess.python.PySpy.Unavailable;
@@ -33,8 +33,9 @@ public final class PythonSampler {
   private static final List<Long> DUE_MS = List.of(0L, 130L, 360L, 530L, 810L, 1000L);
 
   /**
-   * The time limit for all samples, as a multiple of the request's timeout, which is too short on a
-   * busy machine. The client waits five times the timeout.
+   * The time limit for all samples, as a multiple of the request's timeout. That timeout alone
+   * would be too short on a busy machine. The limit must stay below five timeouts, which is how
+   * long the client waits.
    */
   private static final int TIMEOUTS = 3;
 

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.subprocess.python;
 
-import io.rankmesh.admin.WorldStacks.Activity;
-import io.rankmesh.admin.WorldStacks.Activity.State;
+import io.rankmesh.internal.diagnostics.Activity;
+import io.rankmesh.internal.diagnostics.Activity.State;
 import io.rankmesh.internal.os.ProcessState;
 import java.util.ArrayList;
 import java.util.Collections;

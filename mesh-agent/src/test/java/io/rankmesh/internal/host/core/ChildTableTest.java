@@ -1,21 +1,21 @@
 package io.rankmesh.internal.host.core;
 
-import static io.rankmesh.admin.Inspection.ChildState.STARTING;
-import static io.rankmesh.admin.Inspection.ChildState.STOPPING;
+import static io.rankmesh.internal.diagnostics.ChildState.STARTING;
+import static io.rankmesh.internal.diagnostics.ChildState.STOPPING;
 import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.Inspection.ChildState;
-import io.rankmesh.admin.Inspection.HostProcs.HostProc;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
-import io.rankmesh.admin.ShutdownReport.ProcTermination;
-import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
+import io.rankmesh.internal.diagnostics.ChildState;
+import io.rankmesh.internal.diagnostics.HostProcs.HostProc;
 import io.rankmesh.internal.host.core.ChildTable.ExitEffect;
 import io.rankmesh.internal.host.core.ChildTable.StopDone;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;

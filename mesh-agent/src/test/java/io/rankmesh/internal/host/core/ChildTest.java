@@ -2,11 +2,11 @@ package io.rankmesh.internal.host.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.Inspection.ChildState;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
-import io.rankmesh.admin.ShutdownReport.ProcTermination.Step;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.admin.ProcTermination.Step;
+import io.rankmesh.internal.diagnostics.ChildState;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.rankmesh.internal.host.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package io.rankmesh.internal.host.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.internal.host.core.ChildTable.IncarnationHistory;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;

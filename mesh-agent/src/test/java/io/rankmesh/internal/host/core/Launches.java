@@ -2,9 +2,9 @@ package io.rankmesh.internal.host.core;
 
 import io.rankmesh.admin.Environment;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.Shape;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

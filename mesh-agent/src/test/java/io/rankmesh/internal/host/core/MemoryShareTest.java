@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.rankmesh.internal.host.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.protocol.host.ServiceReport;
+import io.rankmesh.internal.protocol.ServiceReport;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 

@@ -2,9 +2,9 @@ package io.rankmesh.internal.host.outputstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldUid;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.RankOutput.Stream;
+import io.rankmesh.internal.protocol.OutputSelection;
 import io.rankmesh.internal.subprocess.pipes.Spool;
 import io.rankmesh.internal.subprocess.pipes.SpoolDirectory;
-import io.rankmesh.protocol.host.HostMessage.OutputSelection;
 import io.rankmesh.protocol.host.HostMessage.ReadOutput;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldUid;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -4,8 +4,8 @@ import static io.rankmesh.internal.link.core.TestLink.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.internal.link.core.TestLink.Box;
+import io.rankmesh.internal.protocol.ReturnedMessage;
 import io.rankmesh.protocol.routing.MessageEnvelope;
-import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.PortId;
 import java.util.ArrayDeque;
 import java.util.Deque;

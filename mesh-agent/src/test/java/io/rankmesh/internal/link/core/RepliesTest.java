@@ -3,7 +3,7 @@ package io.rankmesh.internal.link.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.actor.FailureCause.Unknown;
-import io.rankmesh.admin.MeshLinks.LinkStats.State;
+import io.rankmesh.internal.diagnostics.LinkStats.State;
 import io.rankmesh.internal.link.core.TestLink.Box;
 import io.rankmesh.internal.link.core.TestLink.Returned;
 import org.junit.jupiter.api.DisplayName;

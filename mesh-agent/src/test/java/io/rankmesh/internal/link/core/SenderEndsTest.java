@@ -7,7 +7,7 @@ import io.rankmesh.actor.FailureCause.NodeUnreachable;
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.actor.FailureCause.TimedOut;
 import io.rankmesh.actor.FailureCause.Unknown;
-import io.rankmesh.admin.MeshLinks.LinkStats.State;
+import io.rankmesh.internal.diagnostics.LinkStats.State;
 import io.rankmesh.internal.link.core.LinkAck.EchoState;
 import io.rankmesh.internal.link.core.TestLink.Returned;
 import io.rankmesh.topology.ProcId;

@@ -1,11 +1,11 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.admin.MeshLinks.LinkStats;
+import io.rankmesh.internal.diagnostics.LinkStats;
 import io.rankmesh.internal.link.core.Machine.Kind;
+import io.rankmesh.internal.protocol.ReturnedMessage;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.Labels;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.rankmesh.internal.proc.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
-import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent.Cause;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import java.time.Instant;

@@ -3,7 +3,7 @@ package io.rankmesh.internal.subprocess.environment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import java.util.HashMap;

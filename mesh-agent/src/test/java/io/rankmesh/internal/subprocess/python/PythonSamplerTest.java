@@ -2,7 +2,7 @@ package io.rankmesh.internal.subprocess.python;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.WorldStacks.Activity;
+import io.rankmesh.internal.diagnostics.Activity;
 import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.testing.Prerequisites;
 import io.rankmesh.testing.Waiting;

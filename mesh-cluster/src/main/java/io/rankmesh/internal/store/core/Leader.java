@@ -11,7 +11,7 @@ import io.rankmesh.internal.protocol.StoredData.Voter;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Epoch.RecordVersion;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -182,8 +182,9 @@ public final class Leader {
 
   /**
    * Returns the candidate ids for the mesh to lead: the id in this node's store, else those of the
-   * other nodes, else that of the buckets it has fetched, else a new id. So an id is never used
-   * without its state. A term begins only if there is exactly one.
+   * other nodes, else that of the buckets it has fetched, else a new id. An existing mesh's id is
+   * thus never used without that mesh's state. A Paxos term begins only if there is exactly one
+   * candidate.
    */
   private List<String> meshes() {
     Stream<String> others = replica.replies().stream().flatMap(reply -> reply.mesh().stream());

@@ -29,7 +29,8 @@ final class Refusals {
       if (prevails && own.mesh().isPresent() && !own.mesh().equals(other.mesh())) {
         return Optional.of(
             ("belongs to mesh %s, but the cluster that its node has joined runs mesh %s; if that is"
-                    + " the right cluster, move the directory away, and otherwise stop that cluster")
+                    + " the right cluster, move the directory away, and otherwise correct the seeds"
+                    + " of this node, or stop that cluster if it was started by mistake")
                 .formatted(own.mesh().get(), other.mesh().orElseThrow()));
       }
       if (prevails && own.size() != other.size()) {

@@ -13,7 +13,7 @@ import io.rankmesh.internal.protocol.StoredData.Voter;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Epoch.RecordVersion;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;

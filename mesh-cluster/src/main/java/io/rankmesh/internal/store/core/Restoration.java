@@ -1,8 +1,8 @@
 package io.rankmesh.internal.store.core;
 
 import io.rankmesh.internal.protocol.WorldRecord;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.topology.WorldUid;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,10 @@ public final class Restoration {
     if (world.ending().isPresent()) {
       return Optional.of("it was stopping");
     }
-    return world.request().owner().map(owner -> "it stops with the application that created it");
+    return world
+        .request()
+        .creator()
+        .map(creator -> "it stops with the application that created it");
   }
 
   /** Returns the world with a new uid, so that no client of the old mesh can act on it. */

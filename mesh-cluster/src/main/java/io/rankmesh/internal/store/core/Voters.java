@@ -25,8 +25,9 @@ import java.util.stream.IntStream;
  */
 public record Voters(int size, List<Voter> voters) {
   /**
-   * The number of voters in an application's cluster. No nodes are a majority of them, so a leader
-   * always needs all nodes, and the cluster's downing provider decides who these are.
+   * The size that means that there are no voters, as in an application's cluster. No majority
+   * exists then, so a leader needs replies from all control plane nodes. The cluster's downing
+   * provider decides which nodes remain.
    */
   public static final int NONE = 0;
 

@@ -43,7 +43,10 @@ record CheckpointDirectory(Path root) {
   /** The number of checkpoints to keep. The older one is a fallback if the newest is damaged. */
   private static final int KEPT = 2;
 
-  /** How many checkpoints in a row a running job may delete before a reader has opened one. */
+  /**
+   * How many times {@code openLast} tries to open the newest checkpoint. An attempt fails if a
+   * running job deletes that checkpoint in the meantime.
+   */
   private static final int MAX_OPENINGS = 100;
 
   static boolean moveIfPresent(Path source, Path target) throws IOException {
@@ -110,7 +113,8 @@ record CheckpointDirectory(Path root) {
   }
 
   /**
-   * Returns the numbers of the entries with this name, whose group is the number, highest first.
+   * Returns the numbers in the file names that match a pattern, highest first. The pattern's first
+   * capturing group must match the number.
    */
   List<Long> numbers(Pattern name) {
     return entries(name).stream()

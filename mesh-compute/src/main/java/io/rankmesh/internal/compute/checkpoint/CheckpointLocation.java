@@ -2,7 +2,7 @@ package io.rankmesh.internal.compute.checkpoint;
 
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.compute.CheckpointException;
-import io.rankmesh.compute.Compute.CheckpointOption;
+import io.rankmesh.compute.CheckpointOption;
 import io.rankmesh.internal.compute.closure.CodeServer.ProgramDigests;
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.IOException;
@@ -55,7 +55,7 @@ public record CheckpointLocation(
         Files.createDirectories(directory);
       } else if (!PrivateDirectory.createOrCheck(directory)) {
         throw new CheckpointException(
-            "the checkpoint directory %s is owned or writable by other users, who could run code through it; use one of your own without write access for others (chmod go-w), or pass Compute.CheckpointOption.ALLOW_OTHER_WRITERS"
+            "the checkpoint directory %s is owned or writable by other users, who could run code through it; use one of your own without write access for others (chmod go-w), or pass CheckpointOption.ALLOW_OTHER_WRITERS"
                 .formatted(path));
       }
       return directory;

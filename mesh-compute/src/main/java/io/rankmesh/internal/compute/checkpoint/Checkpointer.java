@@ -1,9 +1,9 @@
 package io.rankmesh.internal.compute.checkpoint;
 
 import io.rankmesh.compute.Checkpoint;
-import io.rankmesh.compute.Checkpoint.FileSaver;
 import io.rankmesh.compute.CheckpointException;
-import io.rankmesh.compute.Compute.CheckpointOption;
+import io.rankmesh.compute.CheckpointOption;
+import io.rankmesh.compute.FileSaver;
 import io.rankmesh.internal.compute.checkpoint.Manifest.Entry;
 import io.rankmesh.internal.compute.collective.Endpoint;
 import io.rankmesh.internal.compute.collective.Fault;
@@ -110,8 +110,8 @@ public final class Checkpointer {
   }
 
   /**
-   * Throws if this job has lost its directory. That explains any other failure, because its
-   * successor deletes the checkpoints that it reads.
+   * Throws if another run has taken over the checkpoint directory. That is then the likely cause of
+   * any other failure, because the new run deletes checkpoints that this job reads.
    */
   public void requireClaim() {
     if (hasClaimed) {
@@ -126,7 +126,7 @@ public final class Checkpointer {
       Manifest written = last.get().manifest();
       if (!written.shape().equals(ranks.shape()) || !written.ranks().equals(worldRanks)) {
         throw new CheckpointException(
-            "%s was written in the shape %s on the ranks %s, but this job has the shape %s on the ranks %s; use the same, or another directory. If this job can redistribute the state, pass Compute.CheckpointOption.ALLOW_OTHER_SHAPE"
+            "%s was written in the shape %s on the ranks %s, but this job has the shape %s on the ranks %s; use the same, or another directory. If this job can redistribute the state, pass CheckpointOption.ALLOW_OTHER_SHAPE"
                 .formatted(
                     last.get(), written.shape(), written.ranks(), ranks.shape(), worldRanks));
       }

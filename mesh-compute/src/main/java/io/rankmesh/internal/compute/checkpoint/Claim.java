@@ -73,7 +73,8 @@ public record Claim(CheckpointDirectory directory, String run) {
     } catch (IOException e) {
       throw directory.unusable(e);
     }
-    // Drafts come last. A run that lost them first could commit a part of its files.
+    // Remove the claims of other runs before their drafts (uncommitted files). A run that lost its
+    // drafts but still had its claim could commit an incomplete checkpoint.
     for (Pattern kind : List.of(CLAIMS, DRAFTS)) {
       directory.entries(kind).stream()
           .filter(entry -> !entry.equals(path()) && !entry.equals(drafts()))
@@ -104,9 +105,10 @@ public record Claim(CheckpointDirectory directory, String run) {
   }
 
   /**
-   * Moves an entry into this claim, and deletes it there. Its content is renamed too before that,
-   * because a commit may have resolved its path already. Either that rename or the commit then
-   * fails, so no half-deleted checkpoint is committed.
+   * Deletes a directory of another run or attempt, so that its owner can no longer commit from it.
+   * The directory is first moved into this claim, and its children are moved too, because a commit
+   * in progress may have resolved its path already. Either the move or the commit then fails, so no
+   * half-deleted checkpoint is committed.
    *
    * @param depth the number of levels from the entry down to an uncommitted checkpoint
    */

@@ -8,7 +8,7 @@ import static java.util.Objects.requireNonNull;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.rankmesh.compute.Checkpoint;
 import io.rankmesh.compute.CheckpointException;
-import io.rankmesh.compute.Compute.CheckpointOption;
+import io.rankmesh.compute.CheckpointOption;
 import io.rankmesh.internal.compute.checkpoint.Manifest.Entry;
 import io.rankmesh.internal.compute.checkpoint.Manifest.Sink;
 import io.rankmesh.internal.compute.graph.GraphCodec;
@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A checkpoint for a reader outside its job, which may delete it at any time. The reader opens all
- * files at once, or as many as it can afford, because an open file outlives its name. Libraries
- * need a name, so they get a copy.
+ * A checkpoint that is read from outside its job, while the job may delete it at any time. Opens
+ * all files at the start, or as many as the spare file descriptors allow, because an open file
+ * stays readable after it is deleted. A caller that needs a path gets a temporary copy.
  */
 public final class PinnedCheckpoint extends StoredCheckpoint {
   private static final Logger LOG = LoggerFactory.getLogger(PinnedCheckpoint.class);

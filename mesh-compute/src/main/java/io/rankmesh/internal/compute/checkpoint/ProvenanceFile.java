@@ -38,7 +38,10 @@ final class ProvenanceFile {
   private static final String ID = "id";
   private static final String ALL_VALUES = "the captured values";
 
-  /** Starts the key of one captured value. It only names a change of {@link #ALL_VALUES}. */
+  /**
+   * The prefix of the key under which the digest of a single captured value is stored. These
+   * digests serve only to tell the user which value differs when {@link #ALL_VALUES} has changed.
+   */
   private static final String VALUE = "value ";
 
   private static final int MAX_NAMED_CHANGES = 8;
@@ -54,7 +57,7 @@ final class ProvenanceFile {
   /**
    * How this program differs from a recorded one.
    *
-   * @param how continues the words "a program that"
+   * @param how describes the difference, worded to follow "a program that" in a message
    * @param code the value of {@code MESH_ACCEPT_CHANGE} that accepts it
    */
   private record Change(String how, String code) {}

@@ -6,8 +6,8 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.rankmesh.compute.Checkpoint.FileSaver;
 import io.rankmesh.compute.CheckpointException;
+import io.rankmesh.compute.FileSaver;
 import io.rankmesh.internal.compute.checkpoint.Manifest.Entry;
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.IOException;

@@ -121,7 +121,10 @@ sealed class StoredCheckpoint implements Checkpoint permits PinnedCheckpoint {
     return locate(parts).resolve(wanted);
   }
 
-  /** Returns a directory that has these entries. */
+  /**
+   * Returns a directory in which the given files of the checkpoint can be read. Here that is the
+   * checkpoint's own directory; throws if it has been deleted.
+   */
   Path locate(List<Entry> parts) {
     if (Files.notExists(path)) {
       throw unreadable(path, new NoSuchFileException(path.toString()));

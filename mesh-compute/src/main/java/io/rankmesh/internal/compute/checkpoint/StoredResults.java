@@ -185,7 +185,7 @@ public final class StoredResults {
       for (long number : claim.directory().numbers(RESULTS)) {
         all.add(new Reader(fileOf(number)));
       }
-      claim.requireHeld(); // or else one of these files might be a successor's
+      claim.requireHeld(); // a run that has taken over might have written one of these files
       if (!all.isEmpty()) {
         location.logResumption("the stored results of a map");
       }

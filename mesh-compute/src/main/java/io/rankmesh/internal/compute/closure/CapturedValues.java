@@ -83,13 +83,13 @@ final class CapturedValues {
 
   private void add(String key, String name, String suffix, @Nullable Object value, int depth) {
     if (Settings.isSecret(name)) {
-      return; // a digest of its own would make a weak secret easy to guess
+      return; // skip secrets: a weak one could be guessed from its separate digest
     }
     if (value instanceof Record && depth < MAX_DEPTH) {
       fields(value)
           .forEach(
               (field, part) -> add(key + "." + field, name + "." + field, suffix, part, depth + 1));
-    } else if (value == null || !value.getClass().isHidden()) { // a lambda is added by itself
+    } else if (value == null || !value.getClass().isHidden()) { // lambdas go through addLambda
       values.add(
           new Value(
               ShellClasses.withoutNumbers(key), "the captured value " + name + suffix, value));

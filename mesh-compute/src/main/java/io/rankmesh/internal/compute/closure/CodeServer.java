@@ -213,7 +213,9 @@ public final class CodeServer implements Extension {
 
   private void add(StateKey key, boolean isOfShell) {
     if (isOfShell && !initializers.isEmpty()) {
-      System.gc(); // a new key often replaces an old one, whose values must make room
+      // In JShell, a new RankLocal often replaces an old one. Collect the old one now, so that the
+      // ranks free its values.
+      System.gc();
       renewer.renew();
     }
     List<StateKey> nested = new ArrayList<>();

@@ -36,7 +36,10 @@ record Body(long size, Consumer<ByteBuffer> writer, Optional<Elements> elements)
     return new Body((long) count * type.bytes(), out -> type.pack(array, from, count, out));
   }
 
-  /** Returns a body that consists of an array, which must not be the user's. */
+  /**
+   * Returns a body that sends an array without copying it. The array must therefore not be one that
+   * the user's code can change.
+   */
   static Body of(Elements elements) {
     return new Body(elements.bytes(), out -> {}, Optional.of(elements));
   }

@@ -250,7 +250,11 @@ public final class Endpoint {
         });
   }
 
-  /** Sends like {@link #send}, while making room for the packet that it then receives. */
+  /**
+   * Sends a packet to {@code destination}, and then receives one from {@code source}. While the
+   * send blocks, the incoming packet may exceed this rank's receive budget, so that ranks which
+   * send to each other can't deadlock.
+   */
   Content sendReceive(Call call, int destination, Body body, int source) {
     Stream incoming = new Stream(call.group().rank(source), call.group().id(), call.tag());
     update(() -> matching.expect(Optional.of(incoming)));

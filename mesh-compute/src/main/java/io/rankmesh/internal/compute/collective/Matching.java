@@ -182,7 +182,11 @@ final class Matching {
     return hasRoom;
   }
 
-  /** Sets or clears the message that may exceed the {@link ReceiveBudget} while this rank sends. */
+  /**
+   * Records which message a {@code sendReceive} will receive after its send, or clears that record.
+   * The message may exceed the {@link ReceiveBudget}, so that its sender need not wait for this
+   * rank's send to finish.
+   */
   void expect(Optional<Stream> stream) {
     expected = stream;
     grant();

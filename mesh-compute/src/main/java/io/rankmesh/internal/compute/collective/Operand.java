@@ -58,7 +58,7 @@ record Operand(Primitive type, Object array, Object data) {
         : Stream.of(data);
   }
 
-  @SuppressWarnings("ReferenceEquality") // asks whether the operand is a copy
+  @SuppressWarnings("ReferenceEquality") // identity tells whether the array was copied
   static Operand ofArray(Object array, Op op) {
     Operand operand = of(array, op);
     if (operand.array != array) {

@@ -35,7 +35,8 @@ public record Packet(byte[] bytes, Optional<Elements> elements) {
    *
    * @param number position in its {@link Sequence}, from 0
    * @param call the collective that its sender is in, if the receiver is to check it; else empty
-   * @param elements an array in place of the body; within a JVM, the sender's own
+   * @param elements the payload, if it was sent as an array instead of in {@code body}. Within a
+   *     JVM, this is the sender's array, not a copy.
    */
   record Content(
       Stream stream, int number, String call, ByteBuffer body, Optional<Elements> elements) {

@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 final class CheckpointTimer {
   private final Duration timeout;
-  private Instant deadline = Instant.EPOCH; // without the time to reconnect
+  private Instant deadline = Instant.EPOCH; // excludes the extra time for TCP to recover
   private Duration longestPause = Duration.ZERO;
   private Optional<Instant> pausedAt = Optional.empty();
 

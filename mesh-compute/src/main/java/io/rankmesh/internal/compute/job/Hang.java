@@ -22,9 +22,9 @@ record Hang(int firstRank, RankSet culprits, String summary, String stacks) {
   private static final int MAX_STACKS = 10;
 
   /**
-   * Blames the ranks that others wait for, and that wait for nobody themselves, and those that have
-   * not answered. If there are none, as when all are blocked in a library, blames all that are not
-   * in a call of the mesh.
+   * Finds the ranks that make a job hang. A rank is blamed if it has not answered, or if others
+   * wait for it while it waits for nobody. If no rank fits, as when all are blocked in a library,
+   * every running rank that is not waiting for another is blamed.
    *
    * @param statuses by rank in the world
    * @return empty if the function has ended on all ranks

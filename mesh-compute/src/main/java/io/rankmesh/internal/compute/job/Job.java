@@ -58,8 +58,9 @@ public final class Job {
   private static final Duration DIAGNOSIS_TIMEOUT = JobMember.INTERRUPT_AFTER.multipliedBy(2);
 
   /**
-   * How many times longer than an inspection the job waits for a host or a rank after its
-   * checkpoint timeout, because a rank that does not answer is killed.
+   * How long the job waits for hosts and ranks to answer once its checkpoint timeout has passed, as
+   * a multiple of {@code mesh.client.inspect-timeout}. The wait is long because a rank that does
+   * not answer is killed.
    */
   private static final int PATIENCE = 5;
 
@@ -83,7 +84,10 @@ public final class Job {
 
   private record TimedOut(Instant deadline) implements Command {}
 
-  /** The answers that were requested at a deadline; empty if a host has not answered. */
+  /**
+   * The status of each rank, requested when the checkpoint timeout passed at {@code deadline}.
+   * {@code answers} is empty if a host has not answered.
+   */
   private record Examined(Instant deadline, Optional<Gathered<Status>> answers)
       implements Command {}
 
@@ -355,15 +359,19 @@ public final class Job {
     }
   }
 
-  /** Returns whether the job still runs, and neither a checkpoint nor a pause has intervened. */
+  /**
+   * Returns whether the attempt is still running and its checkpoint timer still has this deadline.
+   * A new checkpoint or a pause of the timer changes the deadline.
+   */
   private boolean isCurrent(Instant deadline) {
     return state.isRunning(state.attempt())
         && checkpointTimer.flatMap(CheckpointTimer::deadline).equals(Optional.of(deadline));
   }
 
   /**
-   * Asks the ranks what they are doing. Asks their hosts first, because the failure detector needs
-   * some seconds to report a silent one.
+   * Asks the ranks what they are doing after the checkpoint timeout has passed, to find those that
+   * hang. Pings their hosts first, because the failure detector needs some seconds to report a
+   * silent host.
    */
   private Behavior<Command> examine(Instant deadline) {
     if (isCurrent(deadline) && members.isPresent()) {

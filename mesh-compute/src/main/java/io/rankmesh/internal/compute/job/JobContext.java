@@ -1,6 +1,7 @@
 package io.rankmesh.internal.compute.job;
 
 import io.rankmesh.compute.Checkpoint;
+import io.rankmesh.compute.FileSaver;
 import io.rankmesh.compute.RankContext;
 import io.rankmesh.internal.compute.checkpoint.Checkpointer;
 import io.rankmesh.internal.compute.closure.RankScope;
@@ -70,7 +71,7 @@ final class JobContext extends GroupCommunicator implements RankContext, RankSco
   }
 
   @Override
-  public void checkpoint(Object state, Checkpoint.FileSaver files) {
+  public void checkpoint(Object state, FileSaver files) {
     checkpoints().write(state, Optional.of(files));
   }
 

@@ -12,7 +12,7 @@ import io.rankmesh.MeshException;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
-import io.rankmesh.compute.Compute.RankProcedure;
+import io.rankmesh.compute.RankProcedure;
 import io.rankmesh.internal.compute.checkpoint.CheckpointLocation;
 import io.rankmesh.internal.compute.checkpoint.Checkpointer;
 import io.rankmesh.internal.compute.closure.Closure;

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.compute.task;
 
-import io.rankmesh.compute.Compute.TaskProgress;
+import io.rankmesh.compute.TaskProgress;
 import java.io.Console;
 import java.io.PrintStream;
 import java.util.function.Consumer;

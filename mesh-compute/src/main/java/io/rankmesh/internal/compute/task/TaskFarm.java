@@ -17,7 +17,7 @@ import io.rankmesh.Ownership;
 import io.rankmesh.Reply;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.actor.FailureCause;
-import io.rankmesh.compute.Compute.TaskProgress;
+import io.rankmesh.compute.TaskProgress;
 import io.rankmesh.internal.ask.ProcUnavailableException;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.WorldDiff;
@@ -366,7 +366,9 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
       int worker = request.worker();
       FailureCause cause = failure.cause();
       if (cause instanceof FailureCause.NoReply) {
-        ask(request, number); // with its items, because it may have expired before it arrived
+        // Repeat the request with its items, because the first one may have expired before it
+        // reached the worker.
+        ask(request, number);
       } else if (cause instanceof FailureCause.WorldTerminated) {
         abort(failure.message());
       } else if (cause instanceof FailureCause.InvalidReply && scheduler.hasItems(worker)) {

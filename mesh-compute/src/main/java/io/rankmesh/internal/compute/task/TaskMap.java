@@ -16,7 +16,7 @@ import akka.stream.javadsl.Source;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.compute.CheckpointException;
-import io.rankmesh.compute.Compute.TaskProgress;
+import io.rankmesh.compute.TaskProgress;
 import io.rankmesh.compute.TaskResult;
 import io.rankmesh.internal.compute.checkpoint.CheckpointLocation;
 import io.rankmesh.internal.compute.checkpoint.StoredResults;

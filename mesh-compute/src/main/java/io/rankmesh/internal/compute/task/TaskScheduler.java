@@ -1,6 +1,6 @@
 package io.rankmesh.internal.compute.task;
 
-import io.rankmesh.compute.Compute.TaskProgress;
+import io.rankmesh.compute.TaskProgress;
 import io.rankmesh.compute.TaskResult;
 import io.rankmesh.internal.compute.collective.Fault;
 import io.rankmesh.internal.compute.job.JobMember;

@@ -11,7 +11,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
-import io.rankmesh.compute.Compute.TaskFunction;
+import io.rankmesh.compute.TaskFunction;
 import io.rankmesh.internal.compute.closure.Closure;
 import io.rankmesh.internal.compute.closure.RankScope;
 import io.rankmesh.internal.compute.collective.Fault;
@@ -166,7 +166,7 @@ final class TaskWorker {
     }
   }
 
-  @SuppressWarnings("unchecked") // the function gets only the items of its map
+  @SuppressWarnings("unchecked") // the items have the function's input type
   private Outcome call(RankScope scope, byte[] item) {
     try {
       var task = (TaskFunction<Object, ?>) requireNonNull(function).code();

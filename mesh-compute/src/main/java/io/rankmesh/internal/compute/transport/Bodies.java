@@ -21,7 +21,10 @@ final class Bodies {
   private static final int ON_SOCKET = 0;
   private static final int IN_SLOT = 1;
 
-  /** Precedes the first chunk, with the writer's process id and the id of its slots. */
+  /**
+   * The marker byte with which a writer offers shared memory before its first chunk. The writer's
+   * process id and the id of its {@code SharedSlots} follow.
+   */
   static final int OFFER = 2;
 
   private Bodies() {}
@@ -115,8 +118,8 @@ final class Bodies {
   /** Reads what a {@link Writer} has written, on one thread. */
   static final class Reader extends Side {
     /**
-     * Learns how many bytes have been read, at least after each {@link Wire#CHUNK_BYTES} from the
-     * socket.
+     * A callback that is told how many bytes of an array have just been read. For data from the
+     * socket, it is called at least once every {@link Wire#CHUNK_BYTES}.
      */
     interface Progress {
       void onRead(int bytes, boolean isLast) throws IOException;

@@ -158,7 +158,10 @@ public final class Connections implements Extension {
     return send(to, receiver, sender, bytes, Optional.empty());
   }
 
-  /** Sends a frame that may have an array behind its bytes. */
+  /**
+   * Sends a frame without blocking, as the other {@code send} does, with an optional primitive
+   * array that follows {@code bytes}.
+   */
   public CompletableFuture<byte[]> send(
       String to, long receiver, long sender, byte[] bytes, Optional<Elements> elements) {
     if (!to.isEmpty() && !to.equals(address)) {

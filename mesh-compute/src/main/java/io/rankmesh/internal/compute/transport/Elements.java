@@ -19,7 +19,10 @@ public record Elements(Primitive type, Object array, boolean isOwned) {
     return count() * type.bytes();
   }
 
-  /** Returns an array that is owned to the {@link ArrayPool}. Do not use it afterwards. */
+  /**
+   * Gives the array back to the {@link ArrayPool} if {@code isOwned} is set. Do not use the array
+   * afterwards.
+   */
   public void release() {
     if (isOwned) {
       ArrayPool.release(type, array);

@@ -91,8 +91,9 @@ final class Inbound {
   }
 
   /**
-   * Counts received bytes, and sends a due acknowledgement in the middle of a long array. Its end
-   * is left to {@link #onFrame}, whose acknowledgement covers it.
+   * Counts the bytes received while a long array is being read, and sends an acknowledgement if one
+   * is due. Sends none for the last part of the array, because {@link #onFrame} acknowledges the
+   * whole frame.
    */
   private void onRead(int bytes, boolean isLast) throws IOException {
     unacknowledgedBytes += bytes;

@@ -46,7 +46,8 @@ public final class LargeValues {
     byte[] address = node.address().getBytes(UTF_8);
     WeakReference<byte[]> kept = new WeakReference<>(value);
     long id = node.register((sender, request, elements) -> kept.get());
-    // The node may lead to the value, so a strong reference would keep both in memory for ever.
+    // The value may be reachable from the Connections. If the cleaner held those strongly, neither
+    // could ever be garbage collected.
     WeakReference<Connections> owner = new WeakReference<>(node);
     CLEANER.register(
         value, () -> Optional.ofNullable(owner.get()).ifPresent(it -> it.unregister(id)));

@@ -119,8 +119,9 @@ final class SharedSlots implements AutoCloseable {
   }
 
   /**
-   * Joins the ring that a process has created, to read from it. Returns empty unless that process
-   * is of this user, and has a ring with this id open. So a peer can't name any other file.
+   * Maps the shared memory that process {@code pid} has created, to read from it. Returns empty
+   * unless that process belongs to this user and has a ring with this id open, so that a peer can't
+   * make this JVM open an arbitrary file.
    */
   static Optional<SharedSlots> join(Path directory, long pid, UUID id) {
     return withinLimit(

@@ -1,6 +1,9 @@
 package io.rankmesh.internal.compute.transport;
 
-/** A frame or its response has not arrived. */
+/**
+ * Thrown when data sent over a direct connection between nodes, or the response to it, has not
+ * arrived.
+ */
 public final class TransferException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

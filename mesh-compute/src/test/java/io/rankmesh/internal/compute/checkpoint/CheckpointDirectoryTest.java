@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.compute.Checkpoint;
-import io.rankmesh.compute.Checkpoint.FileSaver;
 import io.rankmesh.compute.CheckpointException;
+import io.rankmesh.compute.FileSaver;
 import io.rankmesh.internal.compute.checkpoint.Manifest.Entry;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.testing.SyncedFiles;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.compute.CheckpointException;
-import io.rankmesh.compute.Compute.CheckpointOption;
+import io.rankmesh.compute.CheckpointOption;
 import io.rankmesh.internal.compute.closure.CodeServer.ProgramDigests;
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.IOException;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.LocalMesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.internal.launch.LocalMesh;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;

@@ -12,11 +12,11 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Running;
 import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
 import io.rankmesh.internal.controlplane.core.state.WorldShutdown;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
-import io.rankmesh.protocol.system.SystemMessage.JoinReply;
-import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.system.JoinReply;
+import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.Optional;
@@ -28,7 +28,10 @@ import java.util.Optional;
 public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions evictions) {
   private static final String STOP_IT = "stop this proc";
 
-  /** Refuses a proc without a world, because hosts start procs only for worlds that exist. */
+  /**
+   * Handles the join of a proc that a host has started. Refuses the proc if its world does not
+   * exist, because this mesh has hosts start procs only for existing worlds.
+   */
   JoinReply joinFromHost(JoinRequest request, Instant now) {
     ProcId proc = request.proc();
     if (state.world(proc.world()).flatMap(WorldState::request).isPresent()) {

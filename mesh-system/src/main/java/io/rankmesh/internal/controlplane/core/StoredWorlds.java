@@ -1,14 +1,14 @@
 package io.rankmesh.internal.controlplane.core;
 
+import io.rankmesh.admin.HostInfo;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.WorldRecord;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
+import io.rankmesh.internal.protocol.WorldUpdate;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -63,8 +63,9 @@ public final class StoredWorlds {
   }
 
   /**
-   * Marks the worlds of these records as being written, and captures their hosts for {@link
-   * #saved}. The first time after a completed takeover, captures the hosts of all worlds.
+   * Called when a write to the store begins. Marks the worlds of these records as being written,
+   * and notes their current hosts, which become the stored ones in {@link #saved}. The first call
+   * after a takeover has completed notes the hosts of all worlds.
    */
   void saving(List<WorldRecord> records) {
     records.forEach(record -> writing.add(record.world()));

@@ -22,16 +22,16 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
 import io.rankmesh.internal.controlplane.core.state.RankState.Unknown;
 import io.rankmesh.internal.controlplane.core.state.SupervisionLedger;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
-import io.rankmesh.protocol.host.HostMessage.FindPortReply;
-import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
-import io.rankmesh.protocol.system.SystemMessage.ProcSupervisionState;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate.Notice;
+import io.rankmesh.internal.protocol.FindPortReply;
+import io.rankmesh.internal.protocol.WorldUpdate.Notice;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.ProcIncarnations;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
-import io.rankmesh.topology.WorldId.WorldRef;
+import io.rankmesh.topology.ProcIncarnation;
+import io.rankmesh.topology.WorldRef;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -114,8 +114,9 @@ public record Supervision(
   }
 
   /**
-   * Checks a proc that another one could not reach. That alone is no evidence of a loss: the
-   * sender's link may be broken, or the proc slow. Its host reports again if it has exited.
+   * Handles a report that another proc could not reach this one. The report does not prove a loss,
+   * because the sender's link may be broken or the proc slow. This method therefore only resends
+   * the last request to the proc's host, which then reports again if the proc has exited.
    */
   public void unreachableReported(ProcId proc) {
     state
@@ -351,7 +352,8 @@ public record Supervision(
         world
             .slot(report.proc())
             .map(slot -> slot.failure(event))
-            .filter(failure -> !failure.isAboutPeer()) // the stop itself causes such errors
+            // The stop of the world itself causes errors about peers.
+            .filter(failure -> !failure.isAboutPeer())
             .ifPresent(world.failures()::add);
       } else {
         boolean staysUp = world.isService() && world.status().isUp();

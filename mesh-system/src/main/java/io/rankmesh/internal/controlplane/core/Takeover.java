@@ -11,11 +11,12 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Lost;
 import io.rankmesh.internal.controlplane.core.state.RankState.Starting;
 import io.rankmesh.internal.controlplane.core.state.RankState.Unknown;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.RankGoal;
 import io.rankmesh.internal.protocol.RankGoal.Cause;
 import io.rankmesh.internal.protocol.WorldRecord;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -94,7 +95,7 @@ final class Takeover {
             .filter(WorldRecord.Ending::everything)
             .findFirst();
     for (WorldRecord.Created record : worlds) {
-      record.request().owner().ifPresent(owner -> state.emit(new Effect.AwaitOwner(owner)));
+      record.request().creator().ifPresent(creator -> state.emit(new Effect.AwaitCreator(creator)));
       record
           .ending()
           .or(() -> everything)
@@ -106,8 +107,8 @@ final class Takeover {
   }
 
   /**
-   * Returns the stop in progress that a record names. Records are stored one by one, so only some
-   * may show a shutdown of the mesh.
+   * Returns the stop in progress that a stored record describes, if any. Records are stored one by
+   * one, so a shutdown of the whole mesh may appear in only some of them.
    */
   private static Optional<WorldRecord.Ending> ending(WorldRecord record) {
     if (record instanceof WorldRecord.SystemEnding system) {
@@ -173,8 +174,8 @@ final class Takeover {
   private void finish() {
     isOver = true;
     isClusterKnown = true;
-    state.hosts().drains().keySet().forEach(state::hostUnusable); // drains continue
-    state.hostUsable(); // and so do services
+    state.hosts().drains().keySet().forEach(state::hostUnusable); // resume the drains
+    state.hostUsable(); // resume the planning of services
   }
 
   /** Returns whether the nodes of the cluster are known, so that no lost host is used. */
@@ -186,7 +187,10 @@ final class Takeover {
     isClusterKnown = true;
   }
 
-  /** Stops waiting for a recorded host, and returns whether it was awaited. */
+  /**
+   * A new control plane waits for each host in the stored state. Takes this host off that list, and
+   * returns false if it was not on it.
+   */
   boolean confirm(ClusterNode node) {
     return unconfirmed.remove(node);
   }
@@ -216,10 +220,33 @@ final class Takeover {
    */
   void restartDeadline(WorldState world) {
     if (isOver && world.ranks().count(Unknown.class) > 0) {
-      state.emit(
-          new Effect.StartDeadline(
-              new Deadline.Rejoin(world.id()), state.limits().toleratedSilence()));
+      startDeadline(world);
     }
+  }
+
+  /**
+   * Handles a host's report that a proc had joined an earlier control plane, and starts the
+   * deadline for the proc to rejoin. Only a world that was never LIVE needs this: joins are not
+   * stored, so its procs count as starting after a takeover. In other worlds, a starting rank has a
+   * goal, and therefore already has a deadline.
+   */
+  void mustRejoin(ProcId proc, long incarnation) {
+    Optional<WorldState> world = state.converging(proc.world()).filter(it -> !it.hasBeenLive());
+    Optional<ProcSlot> starting =
+        world
+            .filter(it -> it.goal().of(proc.rank().value()).isEmpty())
+            .flatMap(it -> it.slot(proc))
+            .filter(slot -> slot.incarnation() == incarnation && slot.state() instanceof Starting);
+    if (starting.isPresent()) {
+      world.orElseThrow().ranks().transition(starting.get(), new Unknown());
+      startDeadline(world.orElseThrow());
+    }
+  }
+
+  private void startDeadline(WorldState world) {
+    state.emit(
+        new Effect.StartDeadline(
+            new Deadline.Rejoin(world.id()), state.limits().toleratedSilence()));
   }
 
   private Optional<HostNode> silentHost(ProcSlot slot) {

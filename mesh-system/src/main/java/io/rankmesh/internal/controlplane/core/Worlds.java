@@ -1,10 +1,10 @@
 package io.rankmesh.internal.controlplane.core;
 
+import io.rankmesh.admin.EndedWorld;
+import io.rankmesh.admin.HostInfo;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.admin.SystemSnapshot.EndedWorld;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.internal.controlplane.core.health.Evictions;
 import io.rankmesh.internal.controlplane.core.health.Publisher;
 import io.rankmesh.internal.controlplane.core.health.Snapshots;
@@ -24,24 +24,24 @@ import io.rankmesh.internal.controlplane.core.state.Limits;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.RankState.Transition;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.internal.protocol.Change;
+import io.rankmesh.internal.protocol.Change.Generation;
+import io.rankmesh.internal.protocol.Change.Progress;
+import io.rankmesh.internal.protocol.ChangeReply;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.WorldComparison;
 import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.internal.protocol.WorldUpdate;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
-import io.rankmesh.protocol.system.Change;
-import io.rankmesh.protocol.system.Change.ChangeReply;
-import io.rankmesh.protocol.system.Change.Generation;
-import io.rankmesh.protocol.system.Change.Progress;
-import io.rankmesh.protocol.system.SystemMessage.JoinReply;
-import io.rankmesh.protocol.system.SystemMessage.StopScope;
-import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
-import io.rankmesh.protocol.system.SystemMessage.WorldComparison;
-import io.rankmesh.protocol.system.SystemMessage.WorldSupervisionReply;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
+import io.rankmesh.protocol.proc.ProcStopResult;
+import io.rankmesh.protocol.system.JoinReply;
+import io.rankmesh.protocol.system.StopScope;
+import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
+import io.rankmesh.protocol.system.WorldSupervisionReply;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcAddress;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -183,6 +183,11 @@ public final class Worlds {
     return takeover.isOver();
   }
 
+  /** Handles a host's report that a proc has joined only an earlier control plane. */
+  public void mustRejoin(ProcId proc, long incarnation) {
+    takeover.mustRejoin(proc, incarnation);
+  }
+
   /** Completes the takeover. Procs that have not reported by now count as unreachable. */
   public void takeoverTimedOut(Instant now) {
     takeover.timedOut(now);
@@ -315,27 +320,27 @@ public final class Worlds {
   }
 
   /**
-   * Handles an expired subscription to world events, and evicts the worlds that the subscriber
-   * owns. After a takeover, this is postponed until hosts and procs have reported.
+   * Handles an expired subscription to world events, and evicts the worlds that stop with that
+   * subscriber. After a takeover, this is postponed until hosts and procs have reported.
    */
-  public void ownerLost(ProcAddress subscriber, String how) {
+  public void creatorLost(ProcAddress subscriber, String how) {
     if (takeover.isOver()) {
-      evictions.ownerLost(subscriber, how);
+      evictions.creatorLost(subscriber, how);
     } else {
-      state.emit(new Effect.AwaitOwner(subscriber));
+      state.emit(new Effect.AwaitCreator(subscriber));
     }
   }
 
   // Queries
 
   /** Returns the subscriber whose loss evicts the world, even if the world is already stopping. */
-  public Optional<ProcAddress> ownerOf(WorldId world) {
-    return state.world(world).flatMap(WorldState::request).flatMap(WorldRequest::owner);
+  public Optional<ProcAddress> creatorOf(WorldId world) {
+    return state.world(world).flatMap(WorldState::request).flatMap(WorldRequest::creator);
   }
 
   /** Returns whether the loss of this subscriber would evict any world. */
-  public boolean hasOwner(ProcAddress subscriber) {
-    return state.worlds().stream().anyMatch(world -> world.isOwnedBy(subscriber));
+  public boolean isCreator(ProcAddress subscriber) {
+    return state.worlds().stream().anyMatch(world -> world.stopsWith(subscriber));
   }
 
   /** Returns the matching worlds, ordered by name. */

@@ -5,8 +5,8 @@ import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcExit;
-import io.rankmesh.admin.WorldProblems.WorldCause;
-import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.admin.WorldCause;
+import io.rankmesh.internal.protocol.HostNode;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

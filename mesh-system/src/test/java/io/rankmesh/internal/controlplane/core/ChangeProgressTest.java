@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
-import io.rankmesh.protocol.system.Change.ChangeReply;
-import io.rankmesh.protocol.system.Change.Generation;
-import io.rankmesh.protocol.system.WorldRequest.Recovery;
+import io.rankmesh.internal.protocol.Change.Generation;
+import io.rankmesh.internal.protocol.ChangeReply;
+import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.rankmesh.internal.controlplane.core;
 
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcAddress;
 import java.util.ArrayList;
 import java.util.List;
 

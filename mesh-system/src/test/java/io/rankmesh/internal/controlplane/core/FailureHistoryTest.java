@@ -13,7 +13,7 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.internal.rootcause.FailureHistory;
 import io.rankmesh.internal.rootcause.RootCauses;
-import io.rankmesh.protocol.system.WorldRequest.Recovery;
+import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
 import java.time.Duration;

@@ -5,19 +5,19 @@ import static io.rankmesh.internal.controlplane.core.Scene.JVM;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.WorldRequest;
-import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
-import io.rankmesh.protocol.system.WorldRequest.Recovery;
 import io.rankmesh.topology.HostId;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -107,7 +107,7 @@ final class Given {
         recovery,
         lifecycle,
         spec.gracePeriod(),
-        spec.owner());
+        spec.creator());
   }
 
   /** Returns the request of a client whose subscription keeps the world running. */
@@ -123,7 +123,7 @@ final class Given {
         spec.recovery(),
         spec.lifecycle(),
         gracePeriod,
-        spec.owner());
+        spec.creator());
   }
 
   static WorldRequest ownedBy(ProcAddress owner, WorldRequest spec) {

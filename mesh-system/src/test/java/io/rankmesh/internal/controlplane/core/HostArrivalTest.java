@@ -7,11 +7,11 @@ import static io.rankmesh.internal.controlplane.core.Scene.EVAL;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.WorldSnapshot.HostInfo;
+import io.rankmesh.admin.HostInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
-import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;

@@ -7,16 +7,17 @@ import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
-import io.rankmesh.protocol.system.SystemMessage.JoinReply;
-import io.rankmesh.protocol.system.SystemMessage.WorldSupervisionReply;
-import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
+import io.rankmesh.protocol.system.JoinReply;
+import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.WorldSupervisionReply;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +44,7 @@ class JoiningTest {
         .isEqualTo(new WorldSupervisionReply.Supervised(TRAIN, List.of()));
     assertThat(scene.snapshot(TRAIN).procs())
         .containsExactly(
-            new WorldSnapshot.ProcInfo(
+            new ProcInfo(
                 PROC,
                 new Incarnation(incarnation, 1),
                 ownNode(PROC),

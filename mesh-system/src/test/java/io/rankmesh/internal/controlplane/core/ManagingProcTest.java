@@ -8,19 +8,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
-import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
-import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfReader;
-import io.rankmesh.protocol.system.SystemMessage.JoinReply;
-import io.rankmesh.protocol.system.SystemMessage.WorldSupervisionReply;
-import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
+import io.rankmesh.internal.protocol.OutputSelection.OfReader;
+import io.rankmesh.protocol.system.JoinReply;
+import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.WorldSupervisionReply;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.util.Optional;
@@ -232,11 +232,12 @@ class ManagingProcTest {
   void anOwnerIsAwaitedAfterATakeOver() {
     createOwned(ProcLifecycle.MANAGED_BY_SYSTEM);
     scene.movesControlPlane();
-    assertThat(scene.all(Effect.AwaitOwner.class)).containsExactly(new Effect.AwaitOwner(OWNER));
+    assertThat(scene.all(Effect.AwaitCreator.class))
+        .containsExactly(new Effect.AwaitCreator(OWNER));
     scene.forgetEffects();
 
     scene.ownerIsLost(OWNER);
-    assertThat(scene.effects()).containsExactly(new Effect.AwaitOwner(OWNER));
+    assertThat(scene.effects()).containsExactly(new Effect.AwaitCreator(OWNER));
     scene.takeoverTimesOut();
     scene.ownerIsLost(OWNER);
 
@@ -249,7 +250,8 @@ class ManagingProcTest {
     scene.poolHosts("q");
     scene.create(Given.ownedBy(OWNER, Given.with(Given.spec(DRIVER.world(), 1, 1), lifecycle)));
     scene.join(DRIVER.world(), 1);
-    assertThat(scene.all(Effect.AwaitOwner.class)).containsExactly(new Effect.AwaitOwner(OWNER));
+    assertThat(scene.all(Effect.AwaitCreator.class))
+        .containsExactly(new Effect.AwaitCreator(OWNER));
     scene.forgetEffects();
   }
 

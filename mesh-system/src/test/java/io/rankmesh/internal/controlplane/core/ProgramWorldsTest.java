@@ -4,18 +4,18 @@ import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.PendingRanks;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
-import io.rankmesh.protocol.host.HostMessage.FindPortReply;
+import io.rankmesh.internal.protocol.FindPortReply;
+import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.ProcessGroup.Rendezvous;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
-import io.rankmesh.protocol.system.WorldRequest.Recovery;
+import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
@@ -95,7 +95,7 @@ class ProgramWorldsTest {
     scene.exits(LAST, 3);
 
     Map<ProcId, ProcHealth> ends = new HashMap<>();
-    for (WorldSnapshot.PendingRanks run : scene.snapshot(TRAIN).pending()) {
+    for (PendingRanks run : scene.snapshot(TRAIN).pending()) {
       IntStream.range(0, run.count())
           .forEach(
               i ->
@@ -121,7 +121,7 @@ class ProgramWorldsTest {
     scene.poolHosts(P, Q);
     scene.exits(LAST, 1);
 
-    List<WorldSnapshot.PendingRanks> pending = scene.snapshot(TRAIN).pending();
+    List<PendingRanks> pending = scene.snapshot(TRAIN).pending();
     assertThat(pending.get(pending.size() - 1).activity()).isEqualTo(pending.get(0).activity());
   }
 

@@ -14,8 +14,8 @@ import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
-import io.rankmesh.protocol.system.Change.ChangeReply;
-import io.rankmesh.protocol.system.WorldRequest.Recovery;
+import io.rankmesh.internal.protocol.ChangeReply;
+import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
@@ -92,8 +92,12 @@ class RankStateTest {
     evicting.removed(Given.ownNode(FIRST));
     evicting.restart(TRAIN);
 
+    Scene neverLive = startingPrograms();
+    neverLive.movesControlPlane();
+    neverLive.mustRejoin(FIRST);
+
     assertThat(
-            Stream.of(programs, respawning, cutOff, evicting)
+            Stream.of(programs, respawning, cutOff, evicting, neverLive)
                 .flatMap(scene -> scene.transitions.stream())
                 .distinct())
         .containsExactlyInAnyOrderElementsOf(RankState.TRANSITIONS);

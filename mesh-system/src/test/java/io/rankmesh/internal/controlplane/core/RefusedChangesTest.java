@@ -6,7 +6,7 @@ import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static io.rankmesh.internal.controlplane.core.Scene.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.protocol.system.Change.ChangeReply;
+import io.rankmesh.internal.protocol.ChangeReply;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package io.rankmesh.internal.controlplane.core;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.protocol.host.ServiceLayout;
-import io.rankmesh.protocol.system.Change.ChangeReply;
+import io.rankmesh.internal.protocol.ChangeReply;
+import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.topology.Shape;
 import java.util.List;
 import java.util.Map;

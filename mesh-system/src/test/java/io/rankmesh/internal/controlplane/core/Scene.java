@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ShutdownReport;
-import io.rankmesh.admin.ShutdownReport.ProcTermination;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
@@ -18,34 +18,34 @@ import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.internal.controlplane.core.state.Limits;
 import io.rankmesh.internal.controlplane.core.state.RankState.Transition;
+import io.rankmesh.internal.protocol.Change;
+import io.rankmesh.internal.protocol.Change.Progress;
+import io.rankmesh.internal.protocol.ChangeReply;
+import io.rankmesh.internal.protocol.FindPortReply;
+import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.internal.protocol.WorldUpdate;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostMessage.FindPortReply;
-import io.rankmesh.protocol.host.HostMessage.HostStopResult;
-import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
-import io.rankmesh.protocol.system.Change;
-import io.rankmesh.protocol.system.Change.ChangeReply;
-import io.rankmesh.protocol.system.Change.Progress;
-import io.rankmesh.protocol.system.SystemMessage.JoinReply;
-import io.rankmesh.protocol.system.SystemMessage.ProcSupervisionState;
-import io.rankmesh.protocol.system.SystemMessage.StopScope;
-import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
+import io.rankmesh.protocol.host.HostStopResult;
+import io.rankmesh.protocol.host.ProcIncarnations;
+import io.rankmesh.protocol.proc.ProcStopResult;
+import io.rankmesh.protocol.system.JoinReply;
+import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.ProcSupervisionState;
+import io.rankmesh.protocol.system.StopScope;
+import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
-import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcAddress;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldRef;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -127,6 +127,12 @@ final class Scene {
   }
 
   /** Expires the deadline for the procs that have not rejoined, which must be running. */
+  /** Lets the host report that a proc has joined only an earlier control plane. */
+  void mustRejoin(ProcId proc) {
+    worlds.mustRejoin(proc, incarnationOf(proc));
+    keep();
+  }
+
   void rejoinIsDue(WorldId world) {
     Deadline deadline = new Deadline.Rejoin(world);
     assertThat(effects).contains(new Effect.StartDeadline(deadline, LIMITS.toleratedSilence()));
@@ -377,7 +383,7 @@ final class Scene {
   }
 
   void ownerIsLost(ProcAddress owner) {
-    worlds.ownerLost(owner, "has terminated");
+    worlds.creatorLost(owner, "has terminated");
     keep();
   }
 

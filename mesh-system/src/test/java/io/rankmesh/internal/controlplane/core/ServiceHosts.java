@@ -2,16 +2,16 @@ package io.rankmesh.internal.controlplane.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.ServiceLayout;
+import io.rankmesh.internal.protocol.ServiceReport;
+import io.rankmesh.internal.protocol.ServiceReport.FailedStarts;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.ServiceLayout;
-import io.rankmesh.protocol.host.ServiceReport;
-import io.rankmesh.protocol.host.ServiceReport.FailedStarts;
+import io.rankmesh.protocol.host.ProcIncarnations;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;

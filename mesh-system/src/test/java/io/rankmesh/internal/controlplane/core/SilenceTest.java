@@ -12,8 +12,8 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.WorldRequest;
-import io.rankmesh.protocol.system.WorldRequest.Recovery;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.List;
@@ -73,7 +73,8 @@ class SilenceTest {
     assertThat(problems().toString())
         .contains(
             "host q does not respond; the mesh gives up after about 157 s of silence, or 13 min if"
-                + " most hosts or the control plane were lost. If it has stopped for good, end the"
+                + " most hosts or the control plane were lost, or the mesh was restored."
+                + " If it has stopped for good, end the"
                 + " wait with `mesh down q`");
 
     scene.unreachable("p");

@@ -5,17 +5,20 @@ import static io.rankmesh.internal.controlplane.core.Scene.EVAL;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.HostInfo;
+import io.rankmesh.admin.PendingRanks;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
-import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
+import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.topology.HostId;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
@@ -72,7 +75,7 @@ class SnapshotsTest {
   }
 
   private Map<String, String> inputs(WorldId world, String name, String value) {
-    var files = List.of(new Environment.CodeJar("a", "a".repeat(64), 1));
+    var files = List.of(new CodeJar("a", "a".repeat(64), 1));
     Environment jvm =
         new Environment.Jvm(
             List.of("-Xmx1g", "-D" + name + "=" + value),
@@ -100,6 +103,7 @@ class SnapshotsTest {
                     Labels.none(),
                     Labels.none())))
         .containsExactly(new WorldId("a"), TRAIN);
+    assertThat(worlds(SnapshotFilter.world(new WorldId("unknown")))).isEmpty();
   }
 
   @Test
@@ -160,7 +164,7 @@ class SnapshotsTest {
         .extracting(proc -> proc.rank().value())
         .containsExactly(0, 2, 10, 11);
     assertThat(scene.snapshot(TRAIN).hosts())
-        .extracting(WorldSnapshot.HostInfo::host)
+        .extracting(HostInfo::host)
         .containsExactly(
             HostId.of(TRAIN, 0), HostId.of(TRAIN, 2), HostId.of(TRAIN, 10), HostId.of(TRAIN, 11));
   }
@@ -261,7 +265,7 @@ class SnapshotsTest {
         .get(0)
         .procs()
         .stream()
-        .map(WorldSnapshot.ProcInfo::proc)
+        .map(ProcInfo::proc)
         .toList();
   }
 

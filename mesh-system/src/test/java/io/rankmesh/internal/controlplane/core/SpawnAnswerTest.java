@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
-import io.rankmesh.protocol.system.SystemMessage.JoinReply;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.system.JoinReply;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.protocol.host.HostMessage.Extent;
-import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.topology.WorldId;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;

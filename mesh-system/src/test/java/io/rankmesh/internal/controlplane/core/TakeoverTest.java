@@ -14,8 +14,9 @@ import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.protocol.WorldRecord;
-import io.rankmesh.protocol.system.SystemMessage.JoinReply;
-import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
+import io.rankmesh.protocol.system.JoinReply;
+import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
@@ -217,6 +218,40 @@ class TakeoverTest {
   }
 
   @Test
+  @DisplayName("SA-19: a rank that never rejoins is given up, even if the world was never LIVE")
+  void aSilentRankOfAStartingWorldIsGivenUp() {
+    Scene respawns = new Scene();
+    respawns.poolHosts("p", "q");
+    respawns.create(respawning(TRAIN, 4, 2));
+    respawns.join(TRAIN, 1);
+    respawns.movesControlPlane();
+    respawns.poolHosts("p", "q");
+    respawns.mustRejoin(TRAIN.proc(0));
+
+    respawns.rejoinIsDue(TRAIN);
+
+    assertThat(respawns.ended())
+        .as("the other ranks are still starting")
+        .containsExactly("p: train[0]");
+  }
+
+  @Test
+  @DisplayName("SA-19: a starting world that restarts no rank is evicted if one never rejoins")
+  void aStartingWorldWithASilentRankIsEvicted() {
+    scene.join(TRAIN, 1);
+    scene.movesControlPlane();
+    scene.poolHosts("p", "q");
+    scene.mustRejoin(TRAIN.proc(0));
+
+    scene.rejoinIsDue(TRAIN);
+    assertThat(scene.deadlines()).contains(new Deadline.Eviction(TRAIN));
+
+    scene.join(TRAIN, 4);
+    assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Live.class);
+    assertThat(scene.deadlines()).doesNotContain(new Deadline.Eviction(TRAIN));
+  }
+
+  @Test
   @DisplayName("TM-1: a wall clock that was set back does not postpone a stored deadline")
   void aDeadlineIgnoresAClockThatWasSetBack() {
     scene.join(TRAIN, 4);
@@ -413,7 +448,7 @@ class TakeoverTest {
   void aWorldTerminatesWhileRecordsAreLoaded() {
     Scene stale = new Scene();
     stale.poolHosts("p");
-    stale.create(Given.with(Given.spec(TRAIN, 1, 1), WorldRequest.ProcLifecycle.MANAGING_SYSTEM));
+    stale.create(Given.with(Given.spec(TRAIN, 1, 1), ProcLifecycle.MANAGING_SYSTEM));
     stale.join(TRAIN, 1);
     stale.unreachable("p");
     stale.unreachable(Given.ownNode(TRAIN.proc(0)));

@@ -7,12 +7,14 @@ import static io.rankmesh.internal.controlplane.core.Scene.JVM;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.Environment.CodeJar;
+import io.rankmesh.admin.PendingRanks;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
+import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
@@ -38,7 +40,7 @@ class WorldCreationTest {
     assertThat(world.status()).isEqualTo(new WorldStatus.Unhealthy(scene.now));
     assertThat(world.shape()).isEqualTo(Shape.of(2));
     assertThat(world.pending())
-        .containsExactly(new WorldSnapshot.PendingRanks(TRAIN.proc(0), 2, "waiting for a host"));
+        .containsExactly(new PendingRanks(TRAIN.proc(0), 2, "waiting for a host"));
   }
 
   @Test
@@ -66,7 +68,7 @@ class WorldCreationTest {
 
     assertThat(scene.spawned()).containsExactly("p: train[0] train[2]");
     assertThat(scene.snapshot(TRAIN).procs())
-        .extracting(WorldSnapshot.ProcInfo::proc)
+        .extracting(ProcInfo::proc)
         .containsExactly(TRAIN.proc(1));
   }
 

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.protocol.host.ServiceLayout;
+import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.List;

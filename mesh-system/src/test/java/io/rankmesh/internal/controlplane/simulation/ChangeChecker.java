@@ -2,11 +2,11 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.protocol.Change;
+import io.rankmesh.internal.protocol.Change.Progress;
+import io.rankmesh.internal.protocol.ChangeReply;
 import io.rankmesh.internal.protocol.WorldRecord;
-import io.rankmesh.protocol.system.Change;
-import io.rankmesh.protocol.system.Change.ChangeReply;
-import io.rankmesh.protocol.system.Change.Progress;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

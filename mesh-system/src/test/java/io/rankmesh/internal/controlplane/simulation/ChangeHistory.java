@@ -2,10 +2,10 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.protocol.Change;
+import io.rankmesh.internal.protocol.Change.Generation;
+import io.rankmesh.internal.protocol.Change.Progress;
 import io.rankmesh.protocol.Epoch.RecordVersion;
-import io.rankmesh.protocol.system.Change;
-import io.rankmesh.protocol.system.Change.Generation;
-import io.rankmesh.protocol.system.Change.Progress;
 import io.rankmesh.topology.RankSet;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.internal.protocol.WorldRecord;
-import io.rankmesh.topology.ProcId.ProcIncarnation;
+import io.rankmesh.topology.ProcIncarnation;
 import java.util.HashSet;
 import java.util.Set;
 

@@ -1,8 +1,8 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.internal.controlplane.MembershipEvent;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.topology.ProcAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

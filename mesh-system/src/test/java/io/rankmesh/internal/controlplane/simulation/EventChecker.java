@@ -5,7 +5,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.cache.WorldDiff;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
+import io.rankmesh.internal.protocol.WorldUpdate;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.ProcExit;
-import io.rankmesh.admin.ShutdownReport.ProcTermination;
-import io.rankmesh.protocol.host.HostMessage.HostStopResult;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.protocol.host.HostStopResult;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

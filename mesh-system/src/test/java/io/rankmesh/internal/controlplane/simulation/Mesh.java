@@ -1,7 +1,7 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.topology.ProcAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.protocol.system.Change;
-import io.rankmesh.protocol.system.Change.ChangeReply;
-import io.rankmesh.protocol.system.Change.Generation;
-import io.rankmesh.protocol.system.Change.Progress;
+import io.rankmesh.internal.protocol.Change;
+import io.rankmesh.internal.protocol.Change.Generation;
+import io.rankmesh.internal.protocol.Change.Progress;
+import io.rankmesh.internal.protocol.ChangeReply;
 import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.WorldId.WorldRef;
+import io.rankmesh.topology.WorldRef;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.protocol.host.ServiceLayout;
+import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.util.List;

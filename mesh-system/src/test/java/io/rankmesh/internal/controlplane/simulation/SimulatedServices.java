@@ -1,8 +1,8 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.protocol.host.ServiceReport;
-import io.rankmesh.protocol.host.ServiceReport.FailedStarts;
+import io.rankmesh.internal.protocol.ServiceReport;
+import io.rankmesh.internal.protocol.ServiceReport.FailedStarts;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;

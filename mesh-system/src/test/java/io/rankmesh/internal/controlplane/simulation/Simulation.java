@@ -2,14 +2,14 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.protocol.host.HostMessage.OutputSelection;
+import io.rankmesh.internal.protocol.OutputSelection;
+import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.WorldRequest;
-import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
-import io.rankmesh.protocol.system.WorldRequest.Recovery;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.protocol.system.SystemMessage.StopScope;
-import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
+import io.rankmesh.protocol.system.StopScope;
+import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldRef;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

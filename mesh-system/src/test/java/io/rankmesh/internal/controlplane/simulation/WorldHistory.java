@@ -1,10 +1,10 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.RankFailure.FailureGroup;
+import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.WorldRequest;
-import io.rankmesh.protocol.system.WorldRequest.Recovery;
 import io.rankmesh.topology.Shape;
 import java.util.ArrayList;
 import java.util.HashMap;

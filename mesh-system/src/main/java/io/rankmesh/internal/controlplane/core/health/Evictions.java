@@ -1,8 +1,8 @@
 package io.rankmesh.internal.controlplane.core.health;
 
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldProblems;
-import io.rankmesh.admin.WorldProblems.WorldCause;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -17,12 +17,12 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
 import io.rankmesh.internal.controlplane.core.state.RankState.Unknown;
 import io.rankmesh.internal.controlplane.core.state.RankTable;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
-import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfReader;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.system.SystemMessage.ProcSupervisionState;
-import io.rankmesh.protocol.system.SystemMessage.StopScope;
-import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
-import io.rankmesh.topology.ProcId.ProcAddress;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.OutputSelection.OfReader;
+import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.ProcSupervisionState;
+import io.rankmesh.protocol.system.StopScope;
+import io.rankmesh.topology.ProcAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -84,8 +84,9 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
   }
 
   /**
-   * Derives a world's status from its ranks. A rank in a planned stop counts as running only if the
-   * world is already LIVE, and one that has not rejoined since a takeover only if the world is up.
+   * Derives a world's status from its ranks. A rank that is stopping as planned counts as running
+   * only if the world is already LIVE. A rank that has not rejoined since a takeover counts as
+   * running only if the world is LIVE or UPDATING.
    */
   private WorldStatus status(WorldState world, Instant now) {
     RankTable ranks = world.ranks();
@@ -183,13 +184,13 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
   }
 
   /**
-   * Evicts the worlds of an owner.
+   * Evicts the worlds that stop with this creator.
    *
    * @param how how it was lost, such as {@code has terminated}
    */
-  public void ownerLost(ProcAddress subscriber, String how) {
+  public void creatorLost(ProcAddress subscriber, String how) {
     for (WorldState world : state.worlds()) {
-      if (world.isOwnedBy(subscriber)) {
+      if (world.stopsWith(subscriber)) {
         OfReader.nameIn(world.labels()).ifPresent(reader -> abandonOutput(world, reader));
         if (!world.isStopping()) {
           shutdowns.evict(

@@ -1,14 +1,14 @@
 package io.rankmesh.internal.controlplane.core.health;
 
+import io.rankmesh.admin.FailedActor;
+import io.rankmesh.admin.PendingRanks;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.FailedActor;
-import io.rankmesh.admin.WorldSnapshot.PendingRanks;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.PendingRuns;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
+import io.rankmesh.internal.protocol.WorldUpdate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

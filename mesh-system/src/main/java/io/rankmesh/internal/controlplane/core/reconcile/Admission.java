@@ -7,14 +7,14 @@ import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
 import io.rankmesh.internal.controlplane.core.state.WorldHosts.Target;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.internal.protocol.Change;
+import io.rankmesh.internal.protocol.Change.Generation;
+import io.rankmesh.internal.protocol.Change.Progress;
 import io.rankmesh.internal.protocol.ChangeRecord;
+import io.rankmesh.internal.protocol.ChangeReply;
+import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.RankGoal.Cause;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.system.Change;
-import io.rankmesh.protocol.system.Change.ChangeReply;
-import io.rankmesh.protocol.system.Change.Generation;
-import io.rankmesh.protocol.system.Change.Progress;
+import io.rankmesh.protocol.Refusal;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -122,7 +122,10 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
 
   // Restarts and moves
 
-  /** Checks that the selected ranks can restart, before the checks of the particular change. */
+  /**
+   * Refuses a restart or move if the selected ranks don't exist or can't restart. Otherwise passes
+   * them to {@code next}, which decides on the request.
+   */
   private static Verdict check(
       WorldState world, RankSet selected, Function<List<ProcSlot>, Verdict> next) {
     int size = world.shape().size();

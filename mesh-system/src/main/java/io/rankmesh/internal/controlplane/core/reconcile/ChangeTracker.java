@@ -1,6 +1,6 @@
 package io.rankmesh.internal.controlplane.core.reconcile;
 
-import io.rankmesh.admin.WorldSnapshot.PendingRanks;
+import io.rankmesh.admin.PendingRanks;
 import io.rankmesh.internal.controlplane.core.state.ChangeLog;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
@@ -14,11 +14,11 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Running;
 import io.rankmesh.internal.controlplane.core.state.ServiceMembers;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.error.ErrorText;
+import io.rankmesh.internal.protocol.Change;
+import io.rankmesh.internal.protocol.Change.Progress;
 import io.rankmesh.internal.protocol.ChangeRecord;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.ServiceReport;
-import io.rankmesh.protocol.system.Change;
-import io.rankmesh.protocol.system.Change.Progress;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.ServiceReport;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
@@ -127,8 +127,9 @@ public record ChangeTracker(MeshState state) {
   }
 
   /**
-   * Returns whether a rank has finished its restart. An independent program that has started
-   * counts, whatever its exit code.
+   * Returns whether a rank has finished its restart. In a world of programs that restart
+   * independently, a program that has started and already exited counts as restarted, whatever its
+   * exit code.
    */
   private static boolean runsAnew(WorldState world, ProcSlot slot) {
     boolean isNew = !world.goal().isOutdated(slot) && !world.ranks().mayStillRun(slot);

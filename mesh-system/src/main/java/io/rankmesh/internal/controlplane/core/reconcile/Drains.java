@@ -13,15 +13,15 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Starting;
 import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
 import io.rankmesh.internal.controlplane.core.state.WorldHosts.Target;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.internal.protocol.Change;
+import io.rankmesh.internal.protocol.Change.Progress;
 import io.rankmesh.internal.protocol.ChangeRecord;
+import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.RankGoal.Cause;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.internal.protocol.WorldUpdate;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage.Extent;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.protocol.system.Change;
-import io.rankmesh.protocol.system.Change.Progress;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
@@ -60,7 +60,10 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
     return new Admission.Applied(new Change.CancelDrain(host.node()), RankSet.none());
   }
 
-  /** Checks that the host exists and the mesh runs, before the checks of the particular change. */
+  /**
+   * Refuses a request to drain a host, or to cancel its drain, if the host is unknown or the mesh
+   * is shutting down. Otherwise passes the host to {@code next}, which decides on the request.
+   */
   Admission.Verdict check(String node, Function<HostNode, Admission.Verdict> next) {
     Optional<HostNode> host = state.hosts().named(node);
     if (host.isEmpty()) {
@@ -255,9 +258,9 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
   // Outcomes
 
   /**
-   * Starts the recovery timeout for the ranks that have found no room by the time their host is
-   * gone. After a forced drain, they wait without a limit instead, because the operator has chosen
-   * that.
+   * Called when a drained host goes away. Its ranks that have found no room on other hosts now
+   * count as recovering, so their world is evicted unless they get a host in time. After a forced
+   * drain, the ranks wait without a limit, because the operator has chosen to stop them.
    */
   public void limitWaits(HostNode host) {
     for (WorldState world : isForced(host) ? List.<WorldState>of() : state.worldsOn(host)) {
@@ -308,8 +311,8 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
   }
 
   /**
-   * Returns whether a move is stuck for lack of a host. Ranks that never had one count only if all
-   * ranks restart together.
+   * Returns whether a world's move is stuck for lack of a host. A rank that has never had a host
+   * blocks the move only in a world whose ranks all restart together.
    */
   private static boolean isMoveBlocked(WorldState world) {
     return world.goal().isMoving()

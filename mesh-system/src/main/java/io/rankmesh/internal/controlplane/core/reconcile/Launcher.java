@@ -8,16 +8,16 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Starting;
 import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
 import io.rankmesh.internal.controlplane.core.state.RankState.Unknown;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.OutputSelection.OfReader;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.settings.Addresses;
-import io.rankmesh.protocol.host.HostMessage.OutputSelection.OfReader;
-import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
-import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.ProcIncarnations;
 import io.rankmesh.protocol.host.ProcessGroup;
 import io.rankmesh.protocol.host.ProcessGroup.Rendezvous;
 import io.rankmesh.protocol.host.ProcessGroup.RestartCounts;
+import io.rankmesh.protocol.system.Recovery.Respawn;
 import io.rankmesh.protocol.system.WorldRequest;
-import io.rankmesh.protocol.system.WorldRequest.Recovery.Respawn;
 import io.rankmesh.topology.RankSet;
 import java.time.Instant;
 import java.util.List;
@@ -147,8 +147,9 @@ public record Launcher(MeshState state) {
   }
 
   /**
-   * Returns whether an incarnation may keep running. One that is newer than the recorded one may,
-   * because the store can have lost the write that started it.
+   * Returns whether an incarnation of a rank that a host reports may keep running. An incarnation
+   * that is newer than the one on record may, because the store may have lost the write that
+   * recorded its start.
    */
   private boolean isWanted(WorldState world, int rank, long incarnation) {
     return incarnation > state.newestStoppedIncarnation(world.id())
@@ -162,7 +163,10 @@ public record Launcher(MeshState state) {
 
   // Repetitions
 
-  /** Repeats the requests for these ranks. A host that has them already reports again. */
+  /**
+   * Resends the start and stop requests for these ranks. A host that has already received them
+   * reports the state of the procs again.
+   */
   public void repeat(WorldState world, List<ProcSlot> slots) {
     spawn(world, slots.stream().filter(slot -> slot.state().isActive()).toList());
     terminate(slots.stream().filter(slot -> slot.state() instanceof Stopping).toList());

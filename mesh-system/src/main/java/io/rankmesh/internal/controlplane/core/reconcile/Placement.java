@@ -6,8 +6,8 @@ import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState.Completed;
 import io.rankmesh.internal.controlplane.core.state.WorldHosts.Target;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.RankGoal;
-import io.rankmesh.protocol.host.HostNode;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -79,8 +79,9 @@ final class Placement {
   }
 
   /**
-   * Chooses a permitted host for each of these ranks, other than its current one. A joint restart
-   * includes the completed ranks, so the plan leaves room for those whose hosts are gone.
+   * Chooses a permitted host for each of these ranks, other than its current one. If all ranks of
+   * the world restart together, those that have completed restart too, so the plan leaves room for
+   * completed ranks whose hosts are gone.
    */
   static Map<Integer, Target> ofMove(
       MeshState state,

@@ -141,7 +141,7 @@ public record Reconciler(
     boolean hasHost =
         slot.host().filter(state.hosts()::contains).flatMap(world.hosts()::rankOf).isPresent();
     if (observed instanceof Stopping) {
-      return Step.NONE; // until its host reports the exit
+      return Step.NONE; // wait until the rank's host reports the exit
     }
     if (observed instanceof Lost && (!isOutdated || world.ranks().mayStillRun(slot))) {
       return Step.RECOVER;
@@ -240,7 +240,10 @@ public record Reconciler(
         : queue.readyToStart();
   }
 
-  /** Takes the ranks that can stop. A JVM stops as a whole, so it waits until all have a host. */
+  /**
+   * Removes and returns the ranks that are ready to stop for a restart. Ranks that share a JVM stop
+   * together, so they are held back until each of them has a host for its next incarnation.
+   */
   private static List<ProcSlot> takeReadyToStop(WorldState world) {
     WorkQueue queue = world.queue();
     List<ProcSlot> ready = new ArrayList<>(world.ranks().get(queue.readyToStop().take()));

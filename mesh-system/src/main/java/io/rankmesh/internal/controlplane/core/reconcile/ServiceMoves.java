@@ -6,10 +6,10 @@ import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.ServiceMembers;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.internal.protocol.Change;
+import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.RankGoal.Cause;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.ServiceReport;
-import io.rankmesh.protocol.system.Change;
+import io.rankmesh.internal.protocol.ServiceReport;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -74,8 +74,9 @@ public final class ServiceMoves {
   }
 
   /**
-   * Handles the expiry of {@link Deadline.Switches}: members that never finish loading hold up no
-   * others.
+   * Handles the expiry of {@link Deadline.Switches}. Stops counting the switches in progress
+   * towards the limit of concurrent ones, so that members that never finish loading don't block
+   * other moves.
    */
   public void switchesTimedOut() {
     switching.clear();
@@ -83,8 +84,9 @@ public final class ServiceMoves {
   }
 
   /**
-   * Returns whether no node joins or leaves. A leaving one may run this control plane, which could
-   * stop ranks and fail to start them.
+   * Returns whether no host has recently joined and no node is leaving. Moves that are not urgent
+   * wait for this, because a leaving node may be running the control plane, which could then stop a
+   * rank and be gone before it has started the rank again.
    */
   boolean isMembershipStable() {
     return !isPostponed && !state.hosts().isAnyNodeLeaving();
@@ -135,7 +137,8 @@ public final class ServiceMoves {
       move(
           world,
           placement.apply(world).evacuate(staying(world, this::isOnLeavingHost), any -> true));
-      // A rank that fails everywhere would keep a new host from becoming ready.
+      // Move failing ranks only to hosts that are already ready. A rank that fails on every host
+      // would otherwise keep a new host from becoming ready.
       Predicate<HostNode> isReady = host -> world.members().on(host, ServiceReport::isReady);
       move(
           world,
@@ -143,7 +146,8 @@ public final class ServiceMoves {
     }
     services.forEach(world -> move(world, placement.apply(world).tryNewHosts()));
     if (isMembershipStable()) {
-      // A requested move may still fail, so nothing makes up for it yet.
+      // Don't rebalance a service while a requested move is in progress, because that move may
+      // still fail.
       List<WorldState> free = services.stream().filter(world -> !hasRequestedMove(world)).toList();
       free.forEach(world -> move(world, placement.apply(world).separateReplicas()));
       free.forEach(world -> move(world, placement.apply(world).spread()));

@@ -6,9 +6,9 @@ import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.ServiceMembers;
 import io.rankmesh.internal.controlplane.core.state.WorldHosts;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.ServiceLayout;
-import io.rankmesh.protocol.host.ServiceReport;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.ServiceLayout;
+import io.rankmesh.internal.protocol.ServiceReport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -53,8 +53,9 @@ final class ServicePlacement {
   }
 
   /**
-   * @param totals the result of {@link #totals}, to which this plan is added, so that the next one
-   *     need not count again
+   * @param totals the number of ranks of all services on each host, from {@link #totals}. This
+   *     instance updates the map as it places ranks, so that the next plan need not count them
+   *     again.
    */
   ServicePlacement(MeshState state, WorldState world, Map<HostNode, Integer> totals) {
     this.pool = state.hosts();
@@ -85,8 +86,9 @@ final class ServicePlacement {
   }
 
   /**
-   * Places ranks that must start. Each keeps its host if it can, and takes one on which it has
-   * failed only if it must. Going shard by shard gives all hosts an even load.
+   * Chooses hosts for ranks that must start. A rank keeps its host if possible, and goes to a host
+   * on which it has recently failed only as a last resort. The ranks are placed shard by shard,
+   * which gives all hosts an even load.
    */
   Map<Integer, HostNode> place(Collection<Integer> ranks) {
     for (int rank : ranks.stream().sorted(Comparator.comparingInt(layout::shardOf)).toList()) {
@@ -116,8 +118,10 @@ final class ServicePlacement {
   }
 
   /**
-   * Prefers the newest version, so that an update moves each rank once. A prepared rank is large
-   * and moves without an outage, so it rather moves again than burden a host that has its share.
+   * Chooses the best permitted host for a rank. Keeps replicas apart, and prefers hosts of the
+   * newest version, so that a rolling update moves each rank only once. If the service has a
+   * preparation, not exceeding a host's share of the ranks matters more than the version, because
+   * such ranks are large and can move again without an outage.
    */
   private Optional<HostNode> best(int rank, Predicate<HostNode> isPermitted) {
     return hosts.stream()
@@ -157,8 +161,9 @@ final class ServicePlacement {
   // New hosts
 
   /**
-   * Gives ranks to the hosts that are not ready yet, so that a broken release shows before the old
-   * nodes leave. Without a preparation, a move is an outage, so that takes a reason for doubt.
+   * Moves ranks to new hosts that are not ready yet, so that a broken release is noticed before the
+   * old nodes leave. In a service without a preparation, each move interrupts the rank, so a new
+   * host is tested only if ranks have already failed on a host of its version.
    */
   Map<Integer, HostNode> tryNewHosts() {
     for (HostNode host : hosts) {
@@ -175,7 +180,10 @@ final class ServicePlacement {
     return plan;
   }
 
-  /** Tries failed ranks again, except on a new release that has already caused an outage. */
+  /**
+   * Moves the ranks that have failed to start on a host to that host again, once their back-off is
+   * over. If the failure has caused an outage, takes ranks only from hosts of the same version.
+   */
   private void retry(HostNode host, ServiceReport.FailedStarts failed) {
     for (int rank :
         failed.ranks().stream().filter(each -> members.accepts(host, each)).sorted().toList()) {
@@ -201,8 +209,8 @@ final class ServicePlacement {
   }
 
   /**
-   * Guesses which host a new one replaces: the youngest of another version, as Kubernetes and Akka
-   * prefer.
+   * Guesses which ready host a new host replaces in a rolling update. Prefers a host of another
+   * version, and then the youngest, which Kubernetes and Akka prefer to stop first.
    */
   private Optional<HostNode> predecessor(HostNode host) {
     return hosts.stream()
@@ -213,8 +221,11 @@ final class ServicePlacement {
   }
 
   /**
-   * Fills a new host up to its share. It may take as many ranks again to try the services that its
-   * version has not run.
+   * Moves ranks from an old host to the new host that replaces it. In a rolling update of a service
+   * with a preparation, moves all the service's ranks if the new host has less than its share of
+   * the ranks of all services. Otherwise moves one rank as a test: if ranks have failed on the new
+   * version, or if that version runs no rank of the service yet and the host has less than twice
+   * its share.
    */
   private void succeed(HostNode old, HostNode host) {
     int ranks = totals.values().stream().mapToInt(Integer::intValue).sum();
@@ -262,14 +273,21 @@ final class ServicePlacement {
     return plan;
   }
 
-  /** Returns false for a host that has just failed, or is of a release that can't start members. */
+  /**
+   * Returns whether a replica may move to the host {@code to}. It may not if ranks have recently
+   * failed to start there, or if that host is suspected of causing failures and has another version
+   * than {@code from}.
+   */
   private boolean mayTake(HostNode to, HostNode from, int rank) {
     return members.accepts(to, rank)
         && !avoided.contains(to)
         && (!members.isSuspect(to) || pool.haveSameVersion(to, from));
   }
 
-  /** Relieves the hosts that have more ranks of the service than its shape gives them. */
+  /**
+   * Moves ranks from hosts that have more ranks of the service than its shape allots to one host,
+   * to hosts that have fewer.
+   */
   Map<Integer, HostNode> spread() {
     List<HostNode> peers = peers();
     List<HostNode> donors = new ArrayList<>(peers);
@@ -289,9 +307,9 @@ final class ServicePlacement {
   }
 
   /**
-   * Evens out the ranks of all services. Two hosts only ever exchange their numbers of this
-   * service's ranks, so this never undoes {@link #spread}. Each exchange narrows the gap between
-   * their totals, so it comes to an end.
+   * Evens out the hosts' total numbers of ranks over all services. Each step swaps the numbers of
+   * this service's ranks on two hosts, so it never undoes {@link #spread}. Each step also narrows
+   * the gap between the totals of the two hosts, so the balancing terminates.
    */
   Map<Integer, HostNode> level() {
     List<HostNode> peers = peers();

@@ -11,18 +11,20 @@ import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.ServiceMembers;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.ServiceLayout;
+import io.rankmesh.internal.protocol.ServiceReport;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.protocol.host.ServiceLayout;
-import io.rankmesh.protocol.host.ServiceReport;
-import io.rankmesh.protocol.system.SystemMessage.StopScope;
+import io.rankmesh.protocol.host.ProcIncarnations;
+import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.Recovery;
+import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -62,7 +64,7 @@ public final class Services {
   /** The cluster members with the host role that have not announced themselves. */
   private final Set<ClusterNode> unannounced = new HashSet<>();
 
-  /** The worlds of which each host still runs procs, although these worlds do not exist. */
+  /** For each host, the worlds that no longer exist but still have procs running there. */
   private final Map<ClusterNode, List<WorldId>> leftovers = new HashMap<>();
 
   /** The hosts that know of a downed host that may still run ranks of a former mesh. */
@@ -186,8 +188,9 @@ public final class Services {
   }
 
   /**
-   * Returns whether ranks of a service may be left from before a loss of the stores. A host that
-   * stays in the cluster for the tolerated silence without announcing itself runs no mesh.
+   * Returns whether hosts may still be running ranks of a service that were started before the mesh
+   * lost its stores. A host that has not announced itself counts as such a host while it is
+   * unreachable, or until the wait has lasted for the tolerated silence.
    */
   private boolean mayStillRun(WorldId service, Duration soFar) {
     return leftovers.values().stream().anyMatch(worlds -> worlds.contains(service))
@@ -220,8 +223,8 @@ public final class Services {
         new Environment.Service(),
         layout.labels(),
         Labels.none(),
-        new WorldRequest.Recovery.Respawn(Integer.MAX_VALUE, state.limits().retry(), false),
-        WorldRequest.ProcLifecycle.DETACHED,
+        new Recovery.Respawn(Integer.MAX_VALUE, state.limits().retry(), false),
+        ProcLifecycle.DETACHED,
         state.limits().gracePeriod(),
         Optional.empty());
   }
@@ -321,8 +324,8 @@ public final class Services {
   }
 
   /**
-   * Returns whether an update is starting the first members of this host's version, so that it is
-   * unknown whether they can.
+   * Returns whether a rolling update is starting the first members on hosts of this host's version,
+   * so that it is not yet known whether that version can run the service.
    */
   private boolean isReleaseOnTrial(WorldState world, HostNode host) {
     ServiceMembers members = world.members();
@@ -335,7 +338,10 @@ public final class Services {
             .anyMatch(other -> isStarting(world, other));
   }
 
-  /** Returns whether members are about to start on a host, or have not settled there. */
+  /**
+   * Returns whether members are about to start on a host, are loading there, or have started so
+   * recently that their start may still fail.
+   */
   private static boolean isStarting(WorldState world, HostNode host) {
     ServiceMembers members = world.members();
     return members.on(host, ServiceReport::isSettling)
@@ -345,8 +351,9 @@ public final class Services {
   }
 
   /**
-   * Returns whether a leaving host serves a rank with a preparation or replicas, and another host
-   * stays. That host may yet recover from any failure.
+   * Returns whether a host that is shutting down should keep serving for now. It should if it
+   * serves a rank of a service with a preparation or replicas, and another host may take that rank
+   * over. A host on which starts have failed counts too, because it may still recover.
    */
   public boolean gainsByWaiting(HostNode host) {
     return state.services().stream()

@@ -6,11 +6,11 @@ import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Limits;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.WorldRecord.UnconfirmedStop;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.protocol.system.SystemMessage.UpsertWorldReply;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Shape;
@@ -49,7 +49,7 @@ public record WorldAdmission(MeshState state) {
       state.unconfirmedStop(world.id(), before.withHold(false));
     }
     world.status(new WorldStatus.Unhealthy(now));
-    request.owner().ifPresent(owner -> state.emit(new Effect.AwaitOwner(owner)));
+    request.creator().ifPresent(creator -> state.emit(new Effect.AwaitCreator(creator)));
     // Adopt unused hosts that were started for this name, such as those of an evicted world.
     for (HostNode host : state.hosts().dedicatedTo(world.id())) {
       int hostRank = host.dedicated().orElseThrow().rank().value();

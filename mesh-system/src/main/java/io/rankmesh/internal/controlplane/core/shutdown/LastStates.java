@@ -1,10 +1,10 @@
 package io.rankmesh.internal.controlplane.core.shutdown;
 
+import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.RankFailure.FailureGroup;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.WorldShutdown;
 import io.rankmesh.topology.ProcId;

@@ -1,8 +1,8 @@
 package io.rankmesh.internal.controlplane.core.shutdown;
 
+import io.rankmesh.admin.EndedWorld;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ShutdownReport;
-import io.rankmesh.admin.SystemSnapshot.EndedWorld;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.core.routing.Routing;
@@ -14,16 +14,16 @@ import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.WorldShutdown;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.Notification.LastState;
 import io.rankmesh.internal.protocol.WorldRecord.Ending;
 import io.rankmesh.internal.protocol.WorldRecord.UnconfirmedStop;
+import io.rankmesh.internal.protocol.WorldUpdate;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage.Extent;
-import io.rankmesh.protocol.host.HostMessage.HostStopResult;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
-import io.rankmesh.protocol.system.SystemMessage.Notification.LastState;
-import io.rankmesh.protocol.system.SystemMessage.StopScope;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
+import io.rankmesh.protocol.host.HostStopResult;
+import io.rankmesh.protocol.proc.ProcStopResult;
+import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -200,7 +200,9 @@ public final class Shutdowns {
   }
 
   /**
-   * Begins or inherits a shutdown. It fails the changes in progress and awaits the world's hosts.
+   * Begins the stop of a world, or continues one that the previous control plane has begun. Fails
+   * the restarts, moves or drains in progress, and starts to wait for the replies of the world's
+   * hosts.
    */
   private WorldShutdown begin(WorldId id, Ending ending, boolean isInherited) {
     long newestIncarnation = state.world(id).map(state::newestIncarnation).orElse(ProcSlot.NEVER);
@@ -236,7 +238,10 @@ public final class Shutdowns {
         .orElse(Duration.ZERO);
   }
 
-  /** Asks a proc of a stopping world to stop, again if it has rejoined. */
+  /**
+   * Asks a proc of a stopping world to stop. Also called when such a proc rejoins, to repeat the
+   * request.
+   */
   public void stopProc(JoinRequest proc) {
     WorldId world = proc.proc().world();
     state.shutdown(world).orElseThrow().awaitProc(proc);
@@ -325,8 +330,9 @@ public final class Shutdowns {
   }
 
   /**
-   * Handles a host's reply. If the host itself has shut down, the reply counts for all worlds. The
-   * reply for an earlier world of the same name counts for none.
+   * Handles a host's reply to a stop request. If the whole host has shut down, the reply confirms
+   * the stop of all its worlds. A reply about an earlier world of the same name confirms nothing
+   * for the current one.
    */
   public void hostReplied(Effect.StopRequest request, HostStopResult result) {
     ClusterNode node = request.host().clusterNode();

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.controlplane.core.state;
 
+import io.rankmesh.internal.protocol.Change.Progress;
 import io.rankmesh.internal.protocol.ChangeRecord;
-import io.rankmesh.protocol.system.Change.Progress;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -3,25 +3,25 @@ package io.rankmesh.internal.controlplane.core.state;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.protocol.ProtocolMessage.Refusal;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.Notification.LastState;
+import io.rankmesh.internal.protocol.WorldUpdate;
+import io.rankmesh.internal.protocol.WorldUpdate.Version;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage.Extent;
-import io.rankmesh.protocol.host.HostMessage.ProcIncarnations;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
+import io.rankmesh.protocol.host.ProcIncarnations;
 import io.rankmesh.protocol.host.ProcessGroup;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
-import io.rankmesh.protocol.system.SystemMessage.Notification.LastState;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate.Version;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldRef;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -129,10 +129,10 @@ public sealed interface Effect {
   record CancelDeadline(Deadline deadline) implements Effect {}
 
   /**
-   * Calls {@code Worlds.ownerLost} if this subscriber does not subscribe or renew its subscription
-   * in time.
+   * Calls {@code Worlds.creatorLost} if this subscriber does not subscribe or renew its
+   * subscription in time.
    */
-  record AwaitOwner(ProcAddress subscriber) implements Effect {}
+  record AwaitCreator(ProcAddress subscriber) implements Effect {}
 
   /** Replies to a caller that has waited for the outcome of a stop. */
   record Reply(Consumer<ShutdownReport> caller, ShutdownReport report) implements Effect {}

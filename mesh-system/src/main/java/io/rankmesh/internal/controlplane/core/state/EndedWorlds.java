@@ -1,11 +1,11 @@
 package io.rankmesh.internal.controlplane.core.state;
 
+import io.rankmesh.admin.EndedWorld;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.admin.SystemSnapshot.EndedWorld;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.topology.WorldId;
 import java.util.LinkedHashMap;

@@ -3,9 +3,9 @@ package io.rankmesh.internal.controlplane.core.state;
 import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.protocol.host.ServiceReport;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.ServiceReport;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.topology.WorldId;
 import java.lang.module.ModuleDescriptor.Version;
 import java.time.Instant;
@@ -260,7 +260,8 @@ public final class HostPool {
     Map<HostNode, String> broken = brokenFor(world);
     return spare.stream()
         .filter(entry -> !entry.worlds.contains(world.id()))
-        .limit(spare.size() - usedSpares.getOrDefault(world.id(), 0)) // saves a search in vain
+        // Stop at the last host that can match.
+        .limit(spare.size() - usedSpares.getOrDefault(world.id(), 0))
         .map(entry -> entry.host)
         .filter(host -> !broken.containsKey(host) && canRun(host, world))
         .sorted(newestFirst());

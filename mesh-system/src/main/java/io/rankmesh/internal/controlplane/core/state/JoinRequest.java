@@ -1,11 +1,11 @@
 package io.rankmesh.internal.controlplane.core.state;
 
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
-import io.rankmesh.topology.ProcId.ProcAddress;
 
 /**
  * The request of a proc to join. It also describes the proc after it has joined.

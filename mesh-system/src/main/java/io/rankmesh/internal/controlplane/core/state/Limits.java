@@ -37,9 +37,9 @@ public record Limits(
   }
 
   /**
-   * Returns whether a node that became unreachable at this time was silent, and has not just
-   * exited. An exit shows within seconds, while a silent node is unreachable for at least two
-   * thirds of the tolerated silence.
+   * Returns whether a node has been unreachable for so long that it must have fallen silent rather
+   * than exited. The threshold is half the tolerated silence: an exit is detected within seconds,
+   * whereas a silent node stays unreachable for at least two thirds of that time.
    */
   public boolean isSilence(Instant unreachableSince, Instant now) {
     return !unreachableSince.plus(toleratedSilence.dividedBy(2)).isAfter(now);

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.controlplane.core.state;
 
-import static io.rankmesh.protocol.system.WorldRequest.ProcLifecycle.MANAGED_BY_SYSTEM;
+import static io.rankmesh.protocol.system.ProcLifecycle.MANAGED_BY_SYSTEM;
 
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
@@ -12,11 +12,11 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Running;
 import io.rankmesh.internal.controlplane.core.state.RankState.Starting;
 import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
 import io.rankmesh.internal.protocol.Assignment;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.PendingRuns;
-import io.rankmesh.protocol.host.HostNode;
 import java.util.Optional;
 import java.util.Set;
 
@@ -22,11 +22,12 @@ public sealed interface RankState {
           new Transition(Starting.class, Stopping.class), // it is outdated
           new Transition(Starting.class, Lost.class), // it has exited, or its host is gone
           new Transition(Starting.class, Completed.class), // its program has exited with code 0
+          new Transition(Starting.class, Unknown.class), // it had joined before a takeover
           new Transition(Running.class, Stopping.class),
           new Transition(Running.class, Lost.class),
           new Transition(Running.class, Completed.class),
           new Transition(Unknown.class, Running.class), // it has rejoined
-          new Transition(Unknown.class, Starting.class), // it has not, but still may
+          new Transition(Unknown.class, Starting.class), // it is late, but may still rejoin
           new Transition(Unknown.class, Stopping.class),
           new Transition(Unknown.class, Lost.class),
           new Transition(Unknown.class, Completed.class),

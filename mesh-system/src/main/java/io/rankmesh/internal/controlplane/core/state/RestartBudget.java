@@ -1,7 +1,7 @@
 package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.internal.protocol.WorldRecord.Death;
-import io.rankmesh.protocol.system.WorldRequest.Recovery.Respawn;
+import io.rankmesh.protocol.system.Recovery.Respawn;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

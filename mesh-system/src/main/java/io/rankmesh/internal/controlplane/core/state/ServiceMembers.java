@@ -1,8 +1,8 @@
 package io.rankmesh.internal.controlplane.core.state;
 
-import io.rankmesh.admin.WorldProblems.WorldCause;
-import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.ServiceReport;
+import io.rankmesh.admin.WorldCause;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.ServiceReport;
 import io.rankmesh.topology.RankSet;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -93,8 +93,8 @@ public record ServiceMembers(HostPool pool, WorldState world) {
 
   /**
    * Returns whether a planned stop of a member must wait, because it is the last of several
-   * replicas that serves. That includes a wait for a failing replica, whose error the next start of
-   * this one may well share.
+   * replicas that serves. The stop waits even if the other replicas keep failing, because this
+   * member might fail in the same way when it starts again.
    *
    * @param stopping the ranks that are about to be stopped
    */
@@ -155,8 +155,9 @@ public record ServiceMembers(HostPool pool, WorldState world) {
   }
 
   /**
-   * Returns whether a host may itself be the reason why ranks have failed on it. That is not so for
-   * a rank that has also failed on all ready hosts, such as a corrupt partition.
+   * Returns whether a host may itself be the reason why ranks have failed to start on it. A rank
+   * that has also failed on all ready hosts, for example because its data is corrupt, does not
+   * count against the host.
    */
   public boolean isSuspect(HostNode host) {
     return on(host, own -> own.failed().ranks().stream().anyMatch(this::mayStartElsewhere));
@@ -169,7 +170,10 @@ public record ServiceMembers(HostPool pool, WorldState world) {
                 on(other, report -> report.isReady() && !report.failed().ranks().contains(rank)));
   }
 
-  /** Returns whether a host gets only the ranks that have nowhere else to go. */
+  /**
+   * Returns whether a host should get only the ranks that no other host can take, because ranks
+   * have recently failed to start on it and the host itself may be the cause.
+   */
   public boolean isAvoided(HostNode host) {
     return on(host, report -> report.failed().isBackingOff()) && isSuspect(host);
   }

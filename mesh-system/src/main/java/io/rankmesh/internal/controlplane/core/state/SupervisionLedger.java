@@ -3,11 +3,11 @@ package io.rankmesh.internal.controlplane.core.state;
 import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.protocol.proc.ProcMessage.ActorSupervisionEvent;
-import io.rankmesh.protocol.system.SystemMessage.ProcSupervisionState;
-import io.rankmesh.protocol.system.SystemMessage.WorldSupervisionReply;
-import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.ProcSupervisionState;
+import io.rankmesh.protocol.system.WorldSupervisionReply;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.util.Collection;

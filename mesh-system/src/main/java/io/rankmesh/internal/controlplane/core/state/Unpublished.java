@@ -1,6 +1,6 @@
 package io.rankmesh.internal.controlplane.core.state;
 
-import io.rankmesh.admin.WorldSnapshot.FailedActor;
+import io.rankmesh.admin.FailedActor;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -106,7 +106,10 @@ public final class WorldGoal {
     update(rank, Optional.of(goal));
   }
 
-  /** Removes the goal of a rank. It may stay in the record, which saves a write. */
+  /**
+   * Removes the goal of a rank. To save a write, the world's stored record is not updated for this,
+   * so it may still contain the goal.
+   */
   public void clear(int rank) {
     update(rank, Optional.empty());
   }

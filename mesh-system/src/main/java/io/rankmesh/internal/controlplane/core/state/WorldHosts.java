@@ -2,8 +2,8 @@ package io.rankmesh.internal.controlplane.core.state;
 
 import static java.util.Objects.requireNonNull;
 
+import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.RankGoal;
-import io.rankmesh.protocol.host.HostNode;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -17,8 +17,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The hosts of one world by host rank, and the room on them. Ranks belong to a host rank, so that
- * they follow when another host takes the place of a lost one.
+ * The hosts of one world, and how much room each has. A host's index in the world is its <em>host
+ * rank</em>. Ranks are assigned to that index rather than to the host, so that a host that replaces
+ * a lost one takes over all its ranks.
  */
 public final class WorldHosts {
   private final MeshState mesh;
@@ -26,7 +27,10 @@ public final class WorldHosts {
   private final NavigableMap<Integer, HostNode> byRank = new TreeMap<>();
   private final Map<String, Integer> byNode = new HashMap<>();
 
-  /** All host ranks that have room or a reservation, and some that have become full since. */
+  /**
+   * The indexes of all hosts that have room for a rank or are reserved for one. May also contain
+   * hosts that have since become full.
+   */
   private final Set<Integer> mayHaveRoom = new TreeSet<>();
 
   /** The host for the next incarnation of a rank, with the host rank that it has or gets. */

@@ -1,19 +1,19 @@
 package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ShutdownReport;
-import io.rankmesh.admin.ShutdownReport.ProcTermination;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.protocol.WorldRecord.Ending;
-import io.rankmesh.protocol.host.HostMessage.HostStopResult;
-import io.rankmesh.protocol.host.HostNode.ClusterNode;
-import io.rankmesh.protocol.proc.ProcMessage.ProcStopResult;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostStopResult;
+import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.Incarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -155,8 +155,9 @@ public final class WorldShutdown {
   }
 
   /**
-   * Stops waiting for a proc whose process has exited and can no longer reply. Its host's reply
-   * omits it if it has exited before the host's own request arrived.
+   * Stops waiting for a proc whose process has exited, and records how it ended. The host's reply
+   * can't be relied on for this, because it omits procs that exited before the host received the
+   * stop request.
    */
   public void procExited(ProcId proc, long incarnation, ProcExit exit) {
     hasProgress = true;

@@ -3,21 +3,21 @@ package io.rankmesh.internal.controlplane.core.state;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.internal.protocol.WorldUpdate;
 import io.rankmesh.internal.rootcause.FailureHistory;
 import io.rankmesh.protocol.host.ProcessGroup.RestartCounts;
-import io.rankmesh.protocol.host.ServiceLayout;
-import io.rankmesh.protocol.system.SystemMessage.WorldUpdate;
+import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.Recovery.Respawn;
 import io.rankmesh.protocol.system.WorldRequest;
-import io.rankmesh.protocol.system.WorldRequest.ProcLifecycle;
-import io.rankmesh.protocol.system.WorldRequest.Recovery.Respawn;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcId.ProcAddress;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldRef;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -198,7 +198,7 @@ public final class WorldState {
   public void request(WorldRequest next) {
     for (ProcSlot slot : ranks.all()) {
       queue.add(slot.rank());
-      unpublished.rank(slot.rank()); // a filter by uid or labels matches only from now on
+      unpublished.rank(slot.rank()); // the world only now begins to match filters by uid or labels
     }
     request = Optional.of(next);
     requestBytes = next.bytes();
@@ -237,8 +237,8 @@ public final class WorldState {
   }
 
   /** Returns whether the world is evicted when this subscriber is lost. */
-  public boolean isOwnedBy(ProcAddress subscriber) {
-    return request.flatMap(WorldRequest::owner).equals(Optional.of(subscriber));
+  public boolean stopsWith(ProcAddress subscriber) {
+    return request.flatMap(WorldRequest::creator).equals(Optional.of(subscriber));
   }
 
   /** Returns whether the whole system stops with this world. */

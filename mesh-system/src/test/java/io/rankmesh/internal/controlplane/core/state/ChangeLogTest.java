@@ -2,13 +2,13 @@ package io.rankmesh.internal.controlplane.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.internal.protocol.Change;
+import io.rankmesh.internal.protocol.Change.Progress;
 import io.rankmesh.internal.protocol.ChangeRecord;
-import io.rankmesh.protocol.system.Change;
-import io.rankmesh.protocol.system.Change.Progress;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
-import io.rankmesh.topology.WorldId.WorldRef;
-import io.rankmesh.topology.WorldId.WorldUid;
+import io.rankmesh.topology.WorldRef;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.LongStream;

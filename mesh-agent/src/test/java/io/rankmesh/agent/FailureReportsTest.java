@@ -1,0 +1,139 @@
+package io.rankmesh.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.protocol.Ack;
+import io.rankmesh.protocol.host.HostMessage.ProcReady;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ResourceMessage;
+import io.rankmesh.protocol.system.JoinReply;
+import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.SystemMessage.ReportSupervision;
+import io.rankmesh.testing.TestKits;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Reports of a proc's failed actors to the control plane. */
+class FailureReportsTest {
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  private static ActorTestKit kit;
+  private TestProc proc;
+
+  @BeforeAll
+  static void startKit() {
+    kit = TestKits.create(TestProc.config());
+  }
+
+  @AfterAll
+  static void stopKit() {
+    kit.shutdownTestKit();
+  }
+
+  @BeforeEach
+  void startProc() {
+    proc = new TestProc(kit);
+  }
+
+  @AfterEach
+  void endProc() {
+    proc.close();
+  }
+
+  @Test
+  @DisplayName("PA-19, SA-10: failures within 100 ms are sent in one report")
+  void aBurstOfFailuresMakesOneReport() {
+    join();
+    fail("a", "b", "c");
+
+    proc.expectNoMessageFor(TestProc.SETTINGS.reportDelay().minusMillis(1), proc.system);
+    proc.timePasses(Duration.ofMillis(1));
+
+    ReportSupervision update = proc.system.expectMessageClass(ReportSupervision.class);
+    assertThat(update.state().proc()).isEqualTo(TestProc.ID);
+    assertThat(update.state().incarnation()).isEqualTo(TestProc.INCARNATION);
+    assertThat(update.state().health()).isEqualTo(new ProcHealth.Alive());
+    assertThat(update.state().failedActors())
+        .extracting(ActorSupervisionEvent::actor)
+        .containsExactly(TestProc.actor("a"), TestProc.actor("b"), TestProc.actor("c"));
+  }
+
+  @Test
+  @DisplayName("a proc that stops reports its failures without the delay")
+  void aStopFlushesTheReport() {
+    join();
+    fail("a");
+
+    proc.agent.tell(new ResourceMessage.StopAll("a test", Optional.empty()));
+
+    assertThat(proc.system.expectMessageClass(ReportSupervision.class).state().failedActors())
+        .extracting(ActorSupervisionEvent::actor)
+        .containsExactly(TestProc.actor("a"));
+  }
+
+  @Test
+  @DisplayName("SA-10: a report is repeated until it is acknowledged")
+  void aReportIsRepeatedUntilAcknowledged() {
+    join();
+    fail("a");
+    proc.timePasses(TestProc.SETTINGS.reportDelay());
+    ReportSupervision first = proc.system.expectMessageClass(ReportSupervision.class);
+    fail("b");
+    proc.timePasses(SECOND);
+    assertThat(proc.system.expectMessageClass(ReportSupervision.class)).isEqualTo(first);
+
+    first.replyTo().tell(new Ack());
+
+    ReportSupervision second = proc.system.expectMessageClass(ReportSupervision.class);
+    assertThat(second.state().failedActors())
+        .extracting(ActorSupervisionEvent::actor)
+        .containsExactly(TestProc.actor("b"));
+    second.replyTo().tell(new Ack());
+    proc.expectNoMessageFor(SECOND, proc.system);
+  }
+
+  @Test
+  @DisplayName("SA-10: failures that occur before the join are reported after it")
+  void failuresBeforeTheJoinAreReportedAfterIt() {
+    fail("a");
+    SystemMessage.Join join = proc.system.expectMessageClass(SystemMessage.Join.class);
+
+    join.replyTo().tell(new JoinReply.Joined(TestProc.ID, TestProc.EPOCH));
+
+    assertThat(proc.system.expectMessageClass(ReportSupervision.class).state().failedActors())
+        .hasSize(1);
+  }
+
+  @Test
+  @DisplayName("PA-6: an orderly stop is not reported")
+  void anOrderlyStopIsNotReported() {
+    join();
+    proc.worker("leaving").tell(new Worker.Leave());
+    proc.awaitActors();
+
+    proc.expectNoMessageFor(Duration.ofMinutes(1), proc.system);
+  }
+
+  private void join() {
+    proc.system
+        .expectMessageClass(SystemMessage.Join.class)
+        .replyTo()
+        .tell(new JoinReply.Joined(TestProc.ID, TestProc.EPOCH));
+    proc.host.expectMessageClass(ProcReady.class).replyTo().tell(new Ack());
+  }
+
+  private void fail(String... names) {
+    for (String name : names) {
+      proc.worker(name).tell(new Worker.Fail(new IllegalStateException("on fire")));
+      proc.awaitActors();
+    }
+  }
+}

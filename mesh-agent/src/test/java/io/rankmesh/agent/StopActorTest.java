@@ -1,0 +1,293 @@
+package io.rankmesh.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import io.rankmesh.internal.link.Delivery;
+import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
+import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult;
+import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult.Aborted;
+import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult.NotFound;
+import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult.Success;
+import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult.Timeout;
+import io.rankmesh.testing.TestKits;
+import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.ActorId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class StopActorTest {
+  private static final Duration SECOND = Duration.ofSeconds(1);
+  private static final Duration THREE_SECONDS = Duration.ofSeconds(3);
+  private static final ActorId TRAINER = TestProc.actor("trainer");
+  private static final ActorId LOGGER = TestProc.actor("logger");
+
+  private static ActorTestKit kit;
+
+  private final CountDownLatch constructing = new CountDownLatch(1);
+  private final CountDownLatch constructed = new CountDownLatch(1);
+  private TestProc proc;
+
+  @BeforeAll
+  static void startKit() {
+    kit = TestKits.create(TestProc.config());
+  }
+
+  @AfterAll
+  static void stopKit() {
+    kit.shutdownTestKit();
+  }
+
+  @BeforeEach
+  void startProc() {
+    proc = new TestProc(kit, Worker.slow(constructing, constructed));
+  }
+
+  @AfterEach
+  void endProc() {
+    constructed.countDown();
+    proc.close();
+  }
+
+  @Test
+  @DisplayName("PA-5: stopping an actor succeeds and frees its name")
+  void stoppingAnActorFreesItsName() {
+    var first = proc.worker("trainer");
+    proc.worker("logger");
+
+    proc.stopActor(TRAINER, SECOND).expectMessage(new Success(TRAINER));
+
+    proc.system.expectTerminated(first);
+    assertThat(proc.actors()).containsExactly(LOGGER);
+    assertThat(proc.report(proc.worker("trainer")).text()).isEqualTo("hello");
+  }
+
+  @ParameterizedTest
+  @DisplayName("PA-5: stopping a missing actor returns NotFound")
+  @ValueSource(strings = {"train[3].gone[0]", "train[3].trainer[1]", "train[4].trainer[0]"})
+  void aMissingActorIsNotFound(String name) {
+    proc.worker("trainer");
+    ActorId actor = ActorId.parse(name);
+
+    proc.stopActor(actor, SECOND).expectMessage(new NotFound(actor));
+
+    assertThat(proc.actors()).containsExactly(TRAINER);
+  }
+
+  @Test
+  @DisplayName(
+      "AM-6: an owner cannot stop another owner's actor that reuses the name of its failed one")
+  void anOwnerCannotStopTheActorOfAnother() {
+    proc.owned("mine", "trainer").tell(new Worker.Fail(new IllegalStateException("on fire")));
+    proc.awaitActors();
+    proc.owned("yours", "trainer");
+
+    TestProbe<StopActorResult> caller = proc.probe(StopActorResult.class);
+    for (String owner : List.of("mine", "yours")) {
+      proc.agent.tell(
+          new StopActor(TRAINER, Optional.of(owner), SECOND, "a test", caller.getRef()));
+    }
+
+    caller.expectMessage(new NotFound(TRAINER));
+    caller.expectMessage(new Success(TRAINER));
+  }
+
+  @Test
+  @DisplayName("PA-5: stopping a terminated actor returns NotFound")
+  void anEndedActorIsNotFound() {
+    proc.worker("trainer");
+    proc.stopActor(TRAINER, SECOND).expectMessage(new Success(TRAINER));
+
+    proc.stopActor(TRAINER, SECOND).expectMessage(new NotFound(TRAINER));
+  }
+
+  @Test
+  @DisplayName("AM-3: an actor handles the messages in its mailbox before it stops")
+  void anActorFinishesItsMailbox() {
+    TestProbe<Worker.Place> replies = proc.probe(Worker.Place.class);
+    proc.stubbornWorker("trainer").tell(new Worker.Report(replies.getRef()));
+    TestProbe<StopActorResult> caller = proc.stopActor(TRAINER, SECOND);
+    assertThat(proc.actors()).containsExactly(TRAINER); // the agent has handled the stop
+
+    proc.release();
+
+    caller.expectMessage(new Success(TRAINER));
+    replies.receiveMessage(Duration.ZERO);
+  }
+
+  @Test
+  @DisplayName("PA-5: the agent keeps running while an actor does not stop")
+  void theAgentKeepsRunningWhileAnActorDoesNotStop() {
+    proc.wedgedWorker("trainer");
+    TestProbe<StopActorResult> caller = proc.stopActor(TRAINER, SECOND);
+
+    assertThat(proc.actors()).containsExactly(TRAINER);
+    assertThat(proc.report(proc.worker("logger")).text()).isEqualTo("hello");
+    proc.stopActor(LOGGER, SECOND).expectMessage(new Success(LOGGER));
+    caller.expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
+  @DisplayName(
+      "PA-5: an actor is interrupted after the first timeout, and all callers receive Aborted")
+  void anActorIsInterruptedAfterTheTimeout() {
+    var trainer = proc.wedgedWorker("trainer");
+    TestProbe<StopActorResult> hasty = proc.stopActor(TRAINER, SECOND);
+    TestProbe<StopActorResult> patient = proc.stopActor(TRAINER, THREE_SECONDS);
+
+    proc.timePasses(SECOND);
+
+    hasty.expectMessage(new Aborted(TRAINER));
+    patient.expectMessage(new Aborted(TRAINER));
+    proc.system.expectTerminated(trainer);
+    assertThat(proc.actors()).isEmpty();
+    proc.expectNoMessageFor(Duration.ofHours(1), hasty, patient);
+  }
+
+  @Test
+  @DisplayName("PA-5, PA-6: an interrupted actor has stopped and does not count as failed")
+  void anInterruptedActorHasNotFailed() {
+    proc.wedgedWorker("trainer");
+    TestProbe<StopActorResult> caller = proc.stopActor(TRAINER, Duration.ZERO);
+    proc.timePasses(Duration.ofMillis(1));
+    caller.expectMessage(new Aborted(TRAINER));
+
+    assertThat(proc.failedActors()).isZero();
+    assertThat(proc.report(proc.worker("trainer")).text()).isEqualTo("hello");
+  }
+
+  @Test
+  @DisplayName(
+      "PA-5: each caller receives one reply: Timeout after its own timeout and the grace period")
+  void eachCallerGetsItsOwnAnswer() {
+    proc.stubbornWorker("trainer");
+    TestProbe<StopActorResult> hasty = proc.stopActor(TRAINER, SECOND);
+    TestProbe<StopActorResult> patient = proc.stopActor(TRAINER, THREE_SECONDS);
+    TestProbe<StopActorResult> lucky = proc.stopActor(TRAINER, Duration.ofHours(1));
+
+    proc.timePasses(SECOND);
+    hasty.expectNoMessage(Duration.ZERO);
+    proc.timePasses(TestProc.ABORT_TIMEOUT);
+    hasty.expectMessage(new Timeout(TRAINER, SECOND));
+    patient.expectNoMessage(Duration.ZERO);
+    proc.timePasses(SECOND.multipliedBy(2).minus(TestProc.ABORT_TIMEOUT));
+    proc.timePasses(TestProc.ABORT_TIMEOUT);
+    patient.expectMessage(new Timeout(TRAINER, THREE_SECONDS));
+    lucky.expectNoMessage(Duration.ZERO);
+    assertThat(proc.actors()).containsExactly(TRAINER);
+
+    proc.release();
+    lucky.expectMessage(new Aborted(TRAINER));
+    assertThat(proc.actors()).isEmpty();
+    proc.expectNoMessageFor(Duration.ofHours(1), hasty, patient, lucky);
+  }
+
+  @Test
+  @DisplayName("PA-5: one caller that stops two actors gets a reply for each")
+  void oneCallerThatStopsTwoActorsGetsAnAnswerForEach() {
+    proc.stubbornWorker("trainer");
+    proc.stubbornWorker("logger");
+    TestProbe<StopActorResult> caller = proc.probe(StopActorResult.class);
+    proc.stopActor(TRAINER, SECOND, caller.getRef());
+    proc.stopActor(LOGGER, THREE_SECONDS, caller.getRef());
+
+    proc.timePasses(SECOND);
+    proc.timePasses(TestProc.ABORT_TIMEOUT);
+    caller.expectMessage(new Timeout(TRAINER, SECOND));
+    proc.timePasses(SECOND.multipliedBy(2).minus(TestProc.ABORT_TIMEOUT));
+    proc.timePasses(TestProc.ABORT_TIMEOUT);
+    caller.expectMessage(new Timeout(LOGGER, THREE_SECONDS));
+  }
+
+  @Test
+  @DisplayName(
+      "PA-5: the termination of one actor does not cancel the timeout of another one with the same caller")
+  void theEndOfOneActorKeepsTheTimeoutOfAnother() {
+    TestProbe<StopActorResult> caller = proc.probe(StopActorResult.class);
+    proc.stubbornWorker("trainer");
+    proc.worker("logger");
+    proc.stopActor(TRAINER, SECOND, caller.getRef());
+    proc.stopActor(LOGGER, SECOND, caller.getRef());
+    caller.expectMessage(new Success(LOGGER));
+
+    proc.timePasses(SECOND);
+    proc.timePasses(TestProc.ABORT_TIMEOUT);
+
+    caller.expectMessage(new Timeout(TRAINER, SECOND));
+  }
+
+  @Test
+  @DisplayName("PA-5: a repeated stop request gets two replies")
+  void aRepeatedRequestIsAnsweredTwice() {
+    TestProbe<StopActorResult> caller = proc.probe(StopActorResult.class);
+    proc.stubbornWorker("trainer");
+    proc.stopActor(TRAINER, SECOND, caller.getRef());
+    proc.stopActor(TRAINER, SECOND, caller.getRef());
+
+    proc.timePasses(SECOND);
+    proc.timePasses(TestProc.ABORT_TIMEOUT);
+
+    caller.expectMessage(new Timeout(TRAINER, SECOND));
+    caller.expectMessage(new Timeout(TRAINER, SECOND));
+  }
+
+  @Test
+  @DisplayName("PA-5: an actor that is still being constructed can be stopped")
+  void anActorThatIsStillBeingConstructedCanBeStopped() {
+    var spawned = proc.spawn("slow", "trainer");
+    Waiting.await(constructing);
+    TestProbe<StopActorResult> caller = proc.stopActor(TRAINER, SECOND);
+    assertThat(proc.actors()).containsExactly(TRAINER);
+
+    constructed.countDown();
+
+    caller.expectMessage(new Success(TRAINER));
+    spawned.receiveMessage();
+    assertThat(proc.actors()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("AM-3: an actor does not stop ahead of messages that their link has to send again")
+  void aStopWaitsForMessagesThatAreSentAgain() {
+    ActorRef<Worker.Order> worker = proc.wedgedWorker("paused");
+    CountDownLatch skipped = new CountDownLatch(1);
+    worker
+        .unsafeUpcast()
+        .tell(
+            new Delivery() {
+              @Override
+              public boolean begin() {
+                skipped.countDown();
+                return false; // as after the echo of its link has expired
+              }
+
+              @Override
+              public Object message() {
+                throw new AssertionError("it has not begun");
+              }
+            });
+    var caller = proc.stopActor(TestProc.actor("paused"), Duration.ofSeconds(5));
+    proc.actors();
+
+    proc.release();
+    Waiting.await(skipped);
+    proc.report(worker); // behind the stop
+    proc.actors();
+
+    assertThat(proc.report(worker).text()).isEqualTo("hello");
+    proc.timePasses(Duration.ofSeconds(5));
+    assertThat(caller.receiveMessage()).isInstanceOf(StopActorResult.Aborted.class);
+  }
+}

@@ -1,0 +1,13 @@
+package io.rankmesh.admin;
+
+import akka.annotation.ApiMayChange;
+import io.rankmesh.topology.HostId;
+import io.rankmesh.topology.RankSet;
+
+/**
+ * One of the hosts of a world, as listed in a {@code WorldSnapshot}.
+ *
+ * @param ranks the ranks that it runs or will start
+ */
+@ApiMayChange
+public record HostInfo(HostId host, String node, RankSet ranks) {}

@@ -1,0 +1,16 @@
+package io.rankmesh.admin;
+
+import io.rankmesh.topology.ProcId;
+
+/** How one proc terminated during a stop. The tail of its output is in its {@link ProcExit}. */
+public record ProcTermination(ProcId proc, ProcExit.Outcome outcome, Step step) {
+  /** The escalation step that terminated the proc. */
+  public enum Step {
+    /** The proc exited on its own after it was asked to stop. */
+    STOPPED,
+    /** The host asked the operating system to terminate the process. */
+    TERMINATED,
+    /** The host killed the process, or abandoned the proc if it is inside the host's JVM. */
+    KILLED
+  }
+}

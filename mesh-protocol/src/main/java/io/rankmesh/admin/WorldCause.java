@@ -1,0 +1,196 @@
+package io.rankmesh.admin;
+
+import akka.annotation.ApiMayChange;
+import akka.annotation.InternalApi;
+import io.rankmesh.internal.error.MeshCommands;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Why a world is waiting, is not LIVE or has ended, other than a {@link RankFailure}. */
+@ApiMayChange
+public sealed interface WorldCause {
+
+  /**
+   * A rank is not restarted any more.
+   *
+   * @param reasons the distinct reasons of its deaths
+   */
+  record RankRestartLimit(ProcId proc, int deaths, List<String> reasons) implements WorldCause {
+    @Override
+    public String toString() {
+      return "proc %s has exceeded its restart limit: it died %s times: %s"
+          .formatted(proc, deaths, String.join("; ", reasons));
+    }
+  }
+
+  /**
+   * The ranks of a world that restart together are not restarted any more.
+   *
+   * @param reasons the distinct reasons of the restarts
+   */
+  record WorldRestartLimit(WorldId world, List<String> reasons) implements WorldCause {
+    @Override
+    public String toString() {
+      return "world %s has exceeded its restart limit: %s"
+          .formatted(world, String.join("; ", reasons));
+    }
+  }
+
+  /**
+   * A rank that is being restarted has not joined.
+   *
+   * @param death how its previous incarnation has died, if it has
+   * @param activity its phase, such as {@code waiting for a host}
+   */
+  record NotJoined(ProcId proc, boolean wasStarted, Optional<String> death, String activity)
+      implements WorldCause {
+    @Override
+    public String toString() {
+      return "proc %s has not %s%s: %s"
+          .formatted(
+              proc,
+              wasStarted ? "rejoined" : "joined yet",
+              death.map(" since it "::concat).orElse(""),
+              activity);
+    }
+  }
+
+  /**
+   * The world waits for hosts that do not respond.
+   *
+   * @param nodes the nodes of the first of these hosts
+   * @param count the number of all these hosts
+   * @param limit the silence after which the ranks of a host are lost
+   * @param longestLimit that time if the hosts may have extended their leases
+   */
+  record SilentHosts(List<String> nodes, int count, Duration limit, Duration longestLimit)
+      implements WorldCause {
+    public SilentHosts {
+      nodes = List.copyOf(nodes);
+    }
+
+    /**
+     * Returns which hosts are silent, how long the mesh waits, and how to end the wait.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public String describe(MeshCommands commands) {
+      List<String> addresses = nodes.stream().map(RankFailure::address).toList();
+      String more = count > nodes.size() ? " and " + (count - nodes.size()) + " more" : "";
+      return ("%s not respond; the mesh gives up after about %s of silence, or %s if most hosts or"
+              + " the control plane were lost, or the mesh was restored. If %s stopped for good, end the wait with `%s`")
+          .formatted(
+              (count == 1 ? "host %s does" : "hosts %s do")
+                  .formatted(String.join(", ", addresses) + more),
+              text(limit),
+              text(longestLimit),
+              count == 1 ? "it has" : "they have",
+              commands.line("down", addresses.toArray()));
+    }
+
+    private static String text(Duration time) {
+      return time.toMinutes() < 5
+          ? time.toSeconds() + " s"
+          : time.plusSeconds(30).toMinutes() + " min";
+    }
+
+    @Override
+    public String toString() {
+      return describe(MeshCommands.DEFAULTS) + " and your connection options, such as --seed";
+    }
+  }
+
+  /**
+   * A host that can't start processes, reported while the world lacks a host.
+   *
+   * @param error why it can't start processes, with the remedy
+   */
+  record BrokenHost(String node, String error) implements WorldCause {
+    @Override
+    public String toString() {
+      return "host " + RankFailure.address(node) + " gets no ranks: " + error;
+    }
+  }
+
+  /**
+   * A host is loading ranks of a service.
+   *
+   * @param isAhead whether their members still run on other hosts meanwhile
+   */
+  record Loading(String node, RankSet ranks, boolean isAhead) implements WorldCause {
+    @Override
+    public String toString() {
+      return (isAhead
+              ? "host %s is preparing to take over ranks [%s]"
+              : "host %s is loading ranks [%s]")
+          .formatted(RankFailure.address(node), ranks);
+    }
+  }
+
+  /** A host has failed to prepare or start ranks of a service. They may be serving elsewhere. */
+  record CannotStart(String node, RankSet ranks, String error) implements WorldCause {
+    @Override
+    public String toString() {
+      return "host %s could not start ranks [%s]: %s; see the log of that node, and restart it when the cause is fixed"
+          .formatted(RankFailure.address(node), ranks, error);
+    }
+  }
+
+  /**
+   * The member of a service ignores an interrupt. Its rank can't start again, because it would then
+   * run twice.
+   *
+   * @param activity the handler in which the member is blocked
+   */
+  record CannotStop(String node, ProcId proc, String activity) implements WorldCause {
+    @Override
+    public String toString() {
+      return "host %s can't stop %s, whose member ignores an interrupt (%s); the rank starts again when that code returns, or when you have restarted that node"
+          .formatted(RankFailure.address(node), proc, activity);
+    }
+  }
+
+  /** A placeholder for the causes that were omitted from a long list. */
+  record Omitted(int count) implements WorldCause {
+    @Override
+    public String toString() {
+      return "and " + count + " more";
+    }
+  }
+
+  /**
+   * The world stops with its creator, which is gone.
+   *
+   * @param how how the creator was lost, such as {@code has terminated}
+   */
+  record CreatorLost(String node, String how) implements WorldCause {
+    @Override
+    public String toString() {
+      return "its creator at " + node + " " + how;
+    }
+  }
+
+  /**
+   * A client has reported that its job or its driver has failed.
+   *
+   * @param message the error message, truncated to its first line and to 1,000 characters
+   */
+  record JobFailed(String message) implements WorldCause {
+    private static final int MAX_LENGTH = 1000;
+
+    public JobFailed {
+      String first = message.lines().findFirst().orElse("");
+      message = first.substring(0, Math.min(first.length(), MAX_LENGTH));
+    }
+
+    @Override
+    public String toString() {
+      return message;
+    }
+  }
+}

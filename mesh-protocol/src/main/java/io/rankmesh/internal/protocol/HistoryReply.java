@@ -1,0 +1,32 @@
+package io.rankmesh.internal.protocol;
+
+import io.rankmesh.admin.FinishedWorld;
+import io.rankmesh.internal.diagnostics.WorldTimeline;
+import io.rankmesh.internal.diagnostics.WorldUsage;
+import io.rankmesh.protocol.ProtocolMessage;
+import io.rankmesh.protocol.system.SystemMessage;
+import java.util.List;
+
+/** Reply to {@link SystemMessage.ReadHistory}. */
+public sealed interface HistoryReply extends ProtocolMessage {
+
+  /** Finished worlds, newest first. */
+  record Finished(List<FinishedWorld> worlds) implements HistoryReply {
+    public Finished {
+      worlds = List.copyOf(worlds);
+    }
+  }
+
+  /** The resource usage of worlds, by name. */
+  record Usages(List<WorldUsage> worlds) implements HistoryReply {
+    public Usages {
+      worlds = List.copyOf(worlds);
+    }
+  }
+
+  /** The timeline of a world. */
+  record Timeline(WorldTimeline timeline) implements HistoryReply {}
+
+  /** The world or the ranks are unknown. */
+  record NotFound(String message) implements HistoryReply {}
+}

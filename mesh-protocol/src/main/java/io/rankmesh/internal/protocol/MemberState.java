@@ -1,0 +1,31 @@
+package io.rankmesh.internal.protocol;
+
+import io.rankmesh.protocol.ProtocolMessage;
+import io.rankmesh.protocol.proc.ProcMessage.FindMember;
+
+/**
+ * Reply to {@link FindMember}: the state of the endpoint at which a member of an actor mesh
+ * receives the data of its collectives.
+ */
+public sealed interface MemberState extends ProtocolMessage {
+  /** The proc knows no such actor. */
+  record NotSpawned() implements MemberState {}
+
+  /** The actor is running, and has not opened the endpoint yet. */
+  record NotOpen() implements MemberState {}
+
+  /**
+   * The endpoint is open.
+   *
+   * @param address where its node accepts direct connections; empty for a sender on that node
+   * @param endpoint the id of the endpoint on its node
+   */
+  record Open(String address, long endpoint) implements MemberState {}
+
+  /**
+   * The endpoint will receive nothing more.
+   *
+   * @param isFailure false if the actor has closed it, or was stopped
+   */
+  record Gone(String cause, boolean isFailure) implements MemberState {}
+}

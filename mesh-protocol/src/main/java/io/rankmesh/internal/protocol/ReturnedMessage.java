@@ -1,0 +1,50 @@
+package io.rankmesh.internal.protocol;
+
+import akka.actor.DeadLetterSuppression;
+import io.rankmesh.actor.FailureCause;
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.PortId;
+import java.util.OptionalLong;
+
+/**
+ * An envelope that is returned to its sender. The mesh logs and drops it if the sender has no
+ * listener, or the listener has terminated. Akka therefore need not log it as a dead letter.
+ */
+public record ReturnedMessage(MessageEnvelope envelope, FailureCause cause)
+    implements Undeliverable, DeadLetterSuppression {
+  @Override
+  public ActorId sender() {
+    return envelope.sender();
+  }
+
+  @Override
+  public PortId destination() {
+    return envelope.destination();
+  }
+
+  @Override
+  public Object message() {
+    return envelope.body().message();
+  }
+
+  @Override
+  public Class<?> messageType() {
+    return envelope.body().type();
+  }
+
+  @Override
+  public OptionalLong sizeBytes() {
+    return envelope.body().payload().stream().mapToLong(Payload::size).findAny();
+  }
+
+  @Override
+  public String toString() {
+    PortId port = destination();
+    return "%s: a %s from %s was returned: %s"
+        .formatted(
+            port.index() == PortId.INBOX ? port.owner() : port, envelope.body(), sender(), cause);
+  }
+}

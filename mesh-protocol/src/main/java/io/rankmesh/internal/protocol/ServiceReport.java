@@ -1,0 +1,53 @@
+package io.rankmesh.internal.protocol;
+
+import io.rankmesh.protocol.host.HostMessage;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The state of a service on one host. Each announcement of the host repeats all of it, so the
+ * control plane stores none of it. A member that is neither serving nor failing is loading.
+ *
+ * @param layout what the host has declared
+ * @param leaveTimeout present if the declaration has a preparation
+ * @param isReady whether a {@link HostMessage.ServicePlan} has ever called the host ready
+ * @param prepared the ranks whose prepared values wait for their members
+ * @param isSettling whether a serving member has only just started, so that its start may still
+ *     fail
+ * @param failing the ranks whose members are on this host, and can't start
+ * @param stuck by rank, what the members are doing that have not stopped even after an interrupt
+ */
+public record ServiceReport(
+    ServiceLayout layout,
+    Optional<Duration> leaveTimeout,
+    boolean isReady,
+    Set<Integer> prepared,
+    Set<Integer> serving,
+    boolean isSettling,
+    Set<Integer> failing,
+    FailedStarts failed,
+    Map<Integer, String> stuck) {
+
+  /**
+   * The ranks that could not be prepared or started on the host, wherever they are now.
+   *
+   * @param error the latest error
+   * @param hasCausedOutage whether that error came after the old member had stopped
+   * @param isBackingOff whether it is too early to move these ranks to the host again
+   */
+  public record FailedStarts(
+      Set<Integer> ranks, String error, boolean hasCausedOutage, boolean isBackingOff) {
+    public static final FailedStarts NONE = new FailedStarts(Set.of(), "", false, false);
+  }
+
+  public boolean hasPreparation() {
+    return leaveTimeout.isPresent();
+  }
+
+  /** Returns whether the host has shown that it can run members. */
+  public boolean hasSettledMembers() {
+    return !serving.isEmpty() && !isSettling;
+  }
+}

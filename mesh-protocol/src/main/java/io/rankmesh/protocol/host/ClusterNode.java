@@ -1,0 +1,14 @@
+package io.rankmesh.protocol.host;
+
+/**
+ * One incarnation of a cluster node. Another node may come up at the same address later.
+ *
+ * @param address such as {@code akka://mesh@127.0.0.1:25520}
+ * @param uid the unique id of its actor system
+ */
+public record ClusterNode(String address, long uid) {
+  @Override
+  public String toString() {
+    return address;
+  }
+}

@@ -1,0 +1,22 @@
+package io.rankmesh.topology;
+
+import akka.annotation.InternalApi;
+
+/**
+ * Identifies an incarnation of a proc by its incarnation number, as in a request to start it.
+ *
+ * @param incarnation the {@linkplain Incarnation#number incarnation number}; larger than that of
+ *     any earlier incarnation of the proc
+ */
+public record ProcIncarnation(ProcId proc, long incarnation) {
+  /**
+   * Returns the name of the agent's actor inside a host. The name is unique, even when a rank is
+   * restarted.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public String agentName() {
+    return proc.world() + "-" + proc.rank() + "-" + incarnation;
+  }
+}

@@ -1,0 +1,195 @@
+package io.rankmesh.system;
+
+import static io.rankmesh.system.TestPlane.ANNOUNCE_INTERVAL;
+import static io.rankmesh.system.TestPlane.EPOCH;
+import static io.rankmesh.system.TestPlane.TRAIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.LoggingTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.internal.controlplane.MembershipEvent;
+import io.rankmesh.internal.controlplane.SystemSettings;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.host.ProcIncarnations;
+import io.rankmesh.testing.ManualScheduler;
+import io.rankmesh.testing.TestKits;
+import io.rankmesh.topology.HostId;
+import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.RankSet;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+class HostPollingTest {
+  private static final ActorTestKit KIT = TestKits.create(ManualScheduler.config());
+
+  private TestPlane plane;
+  private TestProbe<HostMessage> agent;
+
+  @BeforeEach
+  void startOne() {
+    plane = new TestPlane(KIT);
+    agent = KIT.createTestProbe(HostMessage.class);
+  }
+
+  @AfterAll
+  static void stopAll() {
+    KIT.shutdownTestKit();
+  }
+
+  @Test
+  @DisplayName(
+      "SA-6: a new host receives an Announce request immediately, then repeatedly"
+          + " until it replies")
+  void repeatsTheRequestUntilItIsAnswered() {
+    hostIsUp("h");
+    HostMessage.Announce first = poll();
+    assertThat(first.epoch()).isEqualTo(EPOCH);
+    for (int i = 0; i < 3; i++) {
+      plane.timePasses(ANNOUNCE_INTERVAL.minusMillis(1));
+      plane.expectNoMessage(agent);
+      plane.timePasses(Duration.ofMillis(1));
+      assertThat(poll()).isEqualTo(first);
+    }
+
+    first.replyTo().tell(plane.announcement("h", Optional.empty(), agent));
+    plane.timePasses(ANNOUNCE_INTERVAL.multipliedBy(3));
+    plane.expectNoMessage(agent);
+  }
+
+  @Test
+  @DisplayName(
+      "SA-16: a host is asked for its procs at intervals, and those without a goal are stopped")
+  void stopsTheProcsThatAHostListsLater() {
+    hostIsUp("h");
+    HostMessage.Announcement idle = plane.announcement("h", Optional.empty(), agent);
+    poll().replyTo().tell(idle);
+    ProcIncarnations unwanted = new ProcIncarnations(TRAIN, RankSet.range(0, 2), 1);
+
+    plane.timePasses(SystemSettings.from(KIT.system().settings().config()).hostReportInterval());
+    poll()
+        .replyTo()
+        .tell(
+            new HostMessage.Announcement(
+                idle.host(), List.of(unwanted), Optional.empty(), Map.of(), false));
+
+    assertThat(agent.expectMessageClass(HostMessage.TerminateProcs.class).procs())
+        .isEqualTo(unwanted);
+  }
+
+  @Test
+  @DisplayName("SA-6: procs are started by the agent that has announced itself")
+  void spawnsOnTheAnnouncedAgent() {
+    plane.create(TRAIN, 2);
+    TestProbe<HostMessage> announced = KIT.createTestProbe(HostMessage.class);
+    hostIsUp("h");
+    poll().replyTo().tell(plane.announcement("h", Optional.empty(), announced));
+
+    HostMessage.SpawnProc spawn = announced.expectMessageClass(HostMessage.SpawnProc.class);
+    assertThat(spawn.epoch()).isEqualTo(EPOCH);
+    assertThat(spawn.procs())
+        .isEqualTo(new ProcIncarnations(TRAIN, RankSet.range(0, 2), plane.incarnation()));
+    plane.expectNoMessage(agent);
+  }
+
+  @Test
+  @DisplayName("HA-35: a host whose first announcement has a fault gets no ranks")
+  void spawnsNothingOnABrokenHost() {
+    plane.create(TRAIN, 2);
+    hostIsUp("h");
+    HostNode host = plane.announcement("h", Optional.empty(), agent).host();
+
+    poll()
+        .replyTo()
+        .tell(
+            new HostMessage.Announcement(host, List.of(), Optional.of("no fork"), Map.of(), false));
+
+    assertThat(plane.snapshot().idleHosts()).containsExactly("h");
+  }
+
+  @Test
+  @DisplayName("SA-12: a removed node receives no further requests")
+  void aRemovedNodeReceivesNoFurtherRequests() {
+    hostIsUp("h");
+    poll();
+    plane.membership.publish(new MembershipEvent.NodeRemoved(TestPlane.node("h")));
+    plane.timePasses(ANNOUNCE_INTERVAL.multipliedBy(2));
+
+    plane.expectNoMessage(agent);
+  }
+
+  @Test
+  @DisplayName("SA-6: a reply that arrives after the removal of its node adds no host")
+  void anAnswerOfARemovedNodeMakesNoHost() {
+    plane.create(TRAIN, 1);
+    hostIsUp("h");
+    HostMessage.Announce poll = poll();
+    plane.membership.publish(new MembershipEvent.NodeRemoved(TestPlane.node("h")));
+    poll.replyTo().tell(plane.announcement("h", Optional.empty(), agent));
+
+    assertThat(plane.snapshot(SnapshotFilter.world(TRAIN)).worlds().get(0).hosts()).isEmpty();
+  }
+
+  @Test
+  @DisplayName(
+      "SA-6: a second host with the same name is refused and logged, and the first one stays")
+  void aRefusedHostIsReported() {
+    Optional<HostId> id = Optional.of(HostId.of(TRAIN, 0));
+    hostIsUp("first");
+    poll().replyTo().tell(dedicated("first", id));
+    hostIsUp("second");
+    HostMessage.Announce poll = poll();
+
+    LoggingTestKit.error("the host on first already has this name")
+        .expect(
+            KIT.system(),
+            () -> {
+              poll.replyTo().tell(dedicated("second", id));
+              return plane.snapshot();
+            });
+    assertThat(agent.expectMessageClass(HostMessage.Refused.class).refusal().reason())
+        .isEqualTo("the host on first already has this name");
+    assertThat(plane.snapshot().worlds().get(0).hosts())
+        .extracting(host -> host.node())
+        .containsExactly("first");
+  }
+
+  @Test
+  @DisplayName("a host on the control plane's own node is found even if it starts later")
+  void aHostThatStartsLaterIsFound() {
+    ProcAddress later = new ProcAddress(plane.systemActorPath("late-host"));
+    plane.membership.publish(new MembershipEvent.HostUp(TestPlane.node("h"), later, "0.1.0"));
+    plane.timePasses(ANNOUNCE_INTERVAL);
+
+    KIT.system()
+        .systemActorOf(
+            Behaviors.monitor(HostMessage.class, agent.ref(), Behaviors.ignore()),
+            "late-host",
+            Props.empty());
+    plane.timePasses(ANNOUNCE_INTERVAL);
+
+    poll();
+  }
+
+  private void hostIsUp(String node) {
+    plane.hostUp(node, agent);
+  }
+
+  private HostMessage.Announce poll() {
+    return agent.expectMessageClass(HostMessage.Announce.class);
+  }
+
+  private HostMessage.Announcement dedicated(String node, Optional<HostId> id) {
+    return plane.announcement(node, id, agent);
+  }
+}
