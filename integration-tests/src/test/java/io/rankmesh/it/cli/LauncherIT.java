@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.internal.shell.JvmOptions;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
+import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The distribution's script {@code bin/mesh}, with a replacement for the JDK. */
 class LauncherIT {
@@ -33,7 +35,8 @@ class LauncherIT {
     try (Program first = sandbox.run("version")) {
       assertThat(first.awaitExit()).isZero();
       assertThat(first.stderr().lines())
-          .containsExactly("mesh: creating a class data archive for Java 17.0.99 (first run only)");
+          .containsExactly(
+              "mesh: creating a class data archive for Java 17.0.99 (once for this build)");
     }
     try (Program second = sandbox.run("version")) {
       assertThat(second.awaitExit()).isZero();
@@ -45,6 +48,31 @@ class LauncherIT {
     try (Program upgraded = sandbox.run("version")) {
       assertThat(upgraded.awaitExit()).isZero();
       assertThat(upgraded.stderr().text()).contains("creating a class data archive");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"system", "host"})
+  void aNodeStartsBeforeItsArchiveIsComplete(String node) throws Exception {
+    Sandbox sandbox = Sandbox.distribution(directory);
+    Path gate = sandbox.home().resolve("gate");
+    String wait = "until [ -e '%s' ]; do sleep 0.1; done; exit 0".formatted(gate);
+    sandbox.java(Sandbox.JAVA.replace("exit 0", wait));
+    Path cache = sandbox.home().resolve(".cache/rankmesh");
+
+    try (Program program = sandbox.runPiped(node)) {
+      assertThat(program.awaitExit()).isZero();
+      assertThat(program.stdout().text())
+          .contains("Main " + node)
+          .doesNotContain("-XX:SharedArchiveFile");
+      assertThat(cache).isDirectoryNotContaining("glob:**.jsa");
+
+      Files.createFile(gate);
+      Waiting.untilAsserted(
+          () ->
+              assertThat(cache)
+                  .isDirectoryContaining("glob:**.jsa")
+                  .isDirectoryNotContaining("glob:**.part"));
     }
   }
 
@@ -341,11 +369,12 @@ class LauncherIT {
       assertThat(program.awaitExit()).isZero();
       assertThat(program.stdout().text().contains("-javaagent")).isEqualTo(hasAgent);
       assertThat(program.stdout().text().contains("-Dnode")).isEqualTo(hasOwnOptions);
+
+      // A node's warm-up runs in the background, and closing the program would kill it.
+      Path log = sandbox.home().resolve(".cache/rankmesh/archive.log");
+      Waiting.untilAsserted(() -> assertThat(log).content().contains("warm-up"));
+      assertThat(log).content().doesNotContain("-javaagent", "-Dnode");
     }
-    assertThat(sandbox.home().resolve(".cache/rankmesh/archive.log"))
-        .content()
-        .contains("warm-up")
-        .doesNotContain("-javaagent", "-Dnode");
   }
 
   @Test

@@ -139,6 +139,12 @@ final class Sandbox {
     return run(List.of(relative.toString()), Map.of(), arguments);
   }
 
+  /** Runs the script in a pipeline, which ends only when no process holds its output open. */
+  Program runPiped(String... arguments) {
+    return run(
+        List.of("sh", "-c", "\"$@\" 2>&1 | cat", "sh", script.toString()), Map.of(), arguments);
+  }
+
   /** Runs the script as process 1 of a container. */
   Program runAsInit(String... arguments) {
     return run(
