@@ -27,9 +27,13 @@ final class Disturbance {
    */
   private static final Duration HEALED = Duration.ofSeconds(5);
 
+  /** How often a disturbance is played while it overruns. */
+  private static final int TRIES = 2;
+
   private final Lab lab;
   private final Path directory;
   private final Operator operator;
+  private final Duration silence;
   private final FactLog log;
   private final Timeline timeline;
   private boolean isPlanted;
@@ -41,12 +45,14 @@ final class Disturbance {
       Lab lab,
       Path directory,
       Operator operator,
+      Duration silence,
       FactLog log,
       Timeline timeline,
       PlantedFault plant) {
     this.lab = lab;
     this.directory = directory;
     this.operator = operator;
+    this.silence = silence;
     this.log = log;
     this.timeline = timeline;
     this.isPlanted = plant != PlantedFault.DOUBLE_START;
@@ -55,7 +61,7 @@ final class Disturbance {
   /** Returns when all faults are over, or when the mesh has not recovered from a solo in time. */
   void play(Schedule schedule, Duration settle) throws InterruptedException {
     for (Step solo : schedule.solos()) {
-      if (!recoversFrom(solo, settle)) {
+      if (!recoversFrom(solo, settle, TRIES)) {
         return;
       }
     }
@@ -77,26 +83,43 @@ final class Disturbance {
     lab.faults().endAll();
   }
 
-  private boolean recoversFrom(Step solo, Duration settle) throws InterruptedException {
+  private boolean recoversFrom(Step solo, Duration settle, int tries) throws InterruptedException {
     Fault fault = solo.fault();
     String text = fault.toString();
     boolean isOfStore = fault instanceof Fault.FullDisk || fault instanceof Fault.LargeRecords;
     log.add(new Fact.Reached(isOfStore ? Milestone.STORE_FAULT : Milestone.TOLERATED, text));
-    playAlone(solo);
+    boolean hasOverrun = overruns(solo, playAlone(solo));
     if (fault instanceof Fault.Blackout) {
       operator.pass(solo.length().plus(HEALED));
-      playAlone(solo);
+      hasOverrun |= overruns(solo, playAlone(solo));
+    }
+    if (hasOverrun) {
+      timeline.say("this machine was too slow to end the fault in time, so it is not judged");
+      log.add(new Fact.Reached(Milestone.OVERRUN, text));
     }
     boolean rests = operator.awaitRest(settle);
     log.add(new Fact.Reached(Milestone.RECOVERED, text));
     if (!rests) {
       log.add(new Fact.Reached(Milestone.UNSETTLED, "after " + text + ": " + operator.state()));
     }
-    return rests;
+    return rests && (!hasOverrun || tries == 1 || recoversFrom(solo, settle, tries - 1));
   }
 
-  private void playAlone(Step solo) throws InterruptedException {
-    Duration end = timeline.elapsed().plus(solo.length());
+  /**
+   * Returns whether a short disturbance has lasted for more than half of the tolerated silence.
+   * TCP's backoff can double its length, so the mesh may then rightly end work.
+   */
+  private boolean overruns(Step solo, Duration length) {
+    Duration limit = silence.dividedBy(2);
+    return !solo.length().isZero()
+        && solo.length().compareTo(limit) < 0
+        && length.compareTo(limit) > 0;
+  }
+
+  /** Returns how long the fault has really lasted. */
+  private Duration playAlone(Step solo) throws InterruptedException {
+    Duration start = timeline.elapsed();
+    Duration end = start.plus(solo.length());
     play(new Event(Duration.ZERO, solo, true));
     passUntil(end);
     if (solo.fault() instanceof Fault.Split) {
@@ -104,6 +127,7 @@ final class Disturbance {
       lab.faults().healNetwork();
     }
     play(new Event(solo.length(), solo, false));
+    return timeline.elapsed().minus(start);
   }
 
   private void passUntil(Duration time) throws InterruptedException {

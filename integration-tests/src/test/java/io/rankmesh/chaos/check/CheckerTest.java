@@ -417,6 +417,17 @@ class CheckerTest {
   }
 
   @Test
+  void judgesOnlyTheDisturbancesThatHaveEndedInTime() {
+    tolerated(20, 40).reached(Milestone.OVERRUN, 29).at(35, new Fact.Attempted("job", 2));
+    assertThat(broken()).isEmpty();
+    assertThat(facts.verdict().text()).contains("says nothing about availability");
+
+    tolerated(41, 60).at(55, new Fact.Attempted("job", 3));
+    assertThat(broken()).containsExactly(Guarantee.WORK_OUTLASTS);
+    assertThat(facts.verdict().text()).contains("tolerated disturbances judged: 1");
+  }
+
+  @Test
   void detectsAnAttemptThatAToleratedDisturbanceHasCost() {
     tolerated(30, 60).at(61, new Fact.Attempted("job", 3));
     assertThat(broken()).as("before it, and after the next fault").isEmpty();

@@ -6,14 +6,16 @@ import io.rankmesh.chaos.fact.Fact.Milestone;
 import io.rankmesh.chaos.workload.Worlds;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Nodes, ranks, actors, clients and the job's attempt outlast a tolerated disturbance and a fault
  * of the store, and the latter blocks no query. No other fault can excuse a failure, because these
- * occur alone.
+ * occur alone. A disturbance that the lab has let overrun is not judged.
  */
 record SoloRule(Bounds bounds) implements Rule {
   @Override
@@ -23,8 +25,10 @@ record SoloRule(Bounds bounds) implements Rule {
       Milestone milestone = milestoneOf(entry);
       if (milestone == Milestone.TOLERATED || milestone == Milestone.STORE_FAULT) {
         solo = Optional.of(entry);
-      } else if (milestone == Milestone.RECOVERED) {
-        Entry start = solo.orElseThrow();
+      } else if (milestone == Milestone.OVERRUN) {
+        solo = Optional.empty();
+      } else if (milestone == Milestone.RECOVERED && solo.isPresent()) {
+        Entry start = solo.get();
         judgeWork(history, start, entry, breach);
         if (milestoneOf(start) == Milestone.STORE_FAULT) {
           judgeQueries(history, start, entry, breach);
@@ -36,12 +40,18 @@ record SoloRule(Bounds bounds) implements Rule {
     }
   }
 
-  /** Returns the number of tolerated disturbances that were observed until the mesh recovered. */
+  /** Returns the number of tolerated disturbances that were judged. */
   static int tolerated(History history) {
-    List<Entry> ends = history.reached(Milestone.RECOVERED);
+    List<Milestone> order =
+        history.all(Fact.Reached.class).stream()
+            .map(SoloRule::milestoneOf)
+            .filter(
+                EnumSet.of(Milestone.TOLERATED, Milestone.OVERRUN, Milestone.RECOVERED)::contains)
+            .toList();
     return (int)
-        history.reached(Milestone.TOLERATED).stream()
-            .filter(start -> ends.stream().anyMatch(end -> end.nanos() > start.nanos()))
+        IntStream.range(1, order.size())
+            .filter(
+                i -> order.get(i - 1) == Milestone.TOLERATED && order.get(i) == Milestone.RECOVERED)
             .count();
   }
 
