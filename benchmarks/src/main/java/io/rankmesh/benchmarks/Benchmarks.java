@@ -11,6 +11,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "benchmark", description = "Runs a benchmark of docs/reference/performance.md.")
 public final class Benchmarks implements Callable<Integer> {
   private enum Name {
+    AVAILABILITY,
     STARTUP,
     RECOVERY,
     PEERS,
@@ -23,7 +24,8 @@ public final class Benchmarks implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "NAME",
-      description = "startup, recovery, peers, requests, casts, growth, scale or members.")
+      description =
+          "availability, startup, recovery, peers, requests, casts, growth, scale or members.")
   private Name name;
 
   @Option(
@@ -59,6 +61,13 @@ public final class Benchmarks implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    if (name == Name.AVAILABILITY) {
+      String main = "io.rankmesh.benchmarks.AvailabilityBenchmark";
+      return RequestsBenchmark.withSharding(RequestsBenchmark.LIGHT, main)
+          .inheritIO()
+          .start()
+          .waitFor();
+    }
     if (name == Name.PEERS) {
       Comparison.run(System.out);
       return 0;
@@ -76,7 +85,7 @@ public final class Benchmarks implements Callable<Integer> {
       case GROWTH -> MessagingBenchmarks.growth(results);
       case SCALE -> ScaleBenchmark.run(results, procs);
       case MEMBERS -> MembersBenchmark.run(results);
-      case PEERS, REQUESTS -> throw new AssertionError(name);
+      case AVAILABILITY, PEERS, REQUESTS -> throw new AssertionError(name);
     }
     return 0;
   }
