@@ -64,7 +64,7 @@ public sealed interface WorldCause {
    *
    * @param nodes the nodes of the first of these hosts
    * @param count the number of all these hosts
-   * @param limit the silence after which the ranks of a host are lost
+   * @param limit the silence after which a standalone mesh counts the ranks of a host as lost
    * @param longestLimit that time if the hosts may have extended their leases
    */
   record SilentHosts(List<String> nodes, int count, Duration limit, Duration longestLimit)
@@ -82,14 +82,16 @@ public sealed interface WorldCause {
     public String describe(MeshCommands commands) {
       List<String> addresses = nodes.stream().map(RankFailure::address).toList();
       String more = count > nodes.size() ? " and " + (count - nodes.size()) + " more" : "";
-      return ("%s not respond; the mesh gives up after about %s of silence, or %s if most hosts or"
-              + " the control plane were lost, or the mesh was restored. If %s stopped for good, end the wait with `%s`")
+      return ("%s not respond; an embedded mesh waits for the application's split brain resolver."
+              + " A standalone mesh gives up after about %s of silence, or %s if most hosts or the"
+              + " control plane were lost, or the mesh was restored."
+              + " If %s stopped for good, end the wait with `%s`")
           .formatted(
               (count == 1 ? "host %s does" : "hosts %s do")
                   .formatted(String.join(", ", addresses) + more),
               text(limit),
               text(longestLimit),
-              count == 1 ? "it has" : "they have",
+              count == 1 ? "the host has" : "the hosts have",
               commands.line("down", addresses.toArray()));
     }
 

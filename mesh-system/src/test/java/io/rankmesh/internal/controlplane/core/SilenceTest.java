@@ -72,10 +72,10 @@ class SilenceTest {
     hostFallsSilent();
     assertThat(problems().toString())
         .contains(
-            "host q does not respond; the mesh gives up after about 157 s of silence, or 13 min if"
-                + " most hosts or the control plane were lost, or the mesh was restored."
-                + " If it has stopped for good, end the"
-                + " wait with `mesh down q`");
+            "host q does not respond",
+            "split brain resolver",
+            "about 157 s of silence, or 13 min",
+            "`mesh down q`");
 
     scene.unreachable("p");
     assertThat(problems().toString()).contains("hosts p, q do not respond", "`mesh down p q`");
