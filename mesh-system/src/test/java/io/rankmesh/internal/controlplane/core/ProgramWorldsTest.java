@@ -11,6 +11,7 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.internal.protocol.ChangeReply;
 import io.rankmesh.internal.protocol.FindPortReply;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.ProcessGroup.Rendezvous;
@@ -477,5 +478,19 @@ class ProgramWorldsTest {
 
     scene.programsHaveEnded(TRAIN);
     assertThat(scene.spawned()).containsExactly("akka://mesh@10.0.0.3:25520: train[2] train[3]");
+  }
+
+  @Test
+  @DisplayName("SA-26: the restart of a program is complete even if it exits at once")
+  void aProgramThatHasExitedAgainCountsAsRestarted() {
+    create(new Recovery.Evict());
+    join(0, 1, 2, 3);
+    ChangeReply restart = scene.restart(TRAIN, 3);
+    scene.exits(LAST, 0);
+
+    startLast();
+    scene.exits(LAST, 1);
+
+    assertThat(scene.progress(restart)).isEqualTo(Scene.reached(3));
   }
 }

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.protocol.ChangeReply;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,6 +44,12 @@ class ServiceMovesTest {
 
   private List<WorldCause> causes() {
     return scene.snapshot(TRAIN).problems().others();
+  }
+
+  /** Runs one round of planning, and keeps only its effects. The hosts don't obey them. */
+  private void plan() {
+    scene.forgetEffects();
+    scene.effectsOf(core -> core.deadlineExpired(new Deadline.Planning(WorldId.SYSTEM), scene.now));
   }
 
   /** Lets b prepare ranks 0 to 2 of a. */
@@ -314,5 +322,146 @@ class ServiceMovesTest {
     join("2", "x");
 
     assertThat(hosts.layout()).isEqualTo("xx");
+  }
+
+  @Test
+  void subscribersLearnWhatAMoveWaitsFor() {
+    beginMoves();
+    assertThat(scene.cachedWorld().toSnapshot().problems().others())
+        .containsExactly(new WorldCause.Loading("b", RankSet.range(0, 3), true));
+
+    hosts.fails = (node, rank) -> node.equals("b");
+    isSlow("");
+
+    assertThat(scene.cachedWorld().toSnapshot().problems().others())
+        .singleElement()
+        .isInstanceOf(WorldCause.CannotStart.class);
+  }
+
+  @Test
+  @DisplayName("SA-34: a new release that has failed to prepare its ranks gets another try")
+  void aReleaseRecoversFromAFailedPreparation() {
+    hosts.hasPreparation = true;
+    join("1", "a", "b", "c");
+    hosts.fails = (node, rank) -> node.equals("x");
+    join("2", "x");
+    assertThat(ranksOn("x")).isZero();
+    assertThat(hosts.isReady("x", TRAIN)).isFalse();
+
+    hosts.fails = (node, rank) -> false;
+    hosts.isBackingOff = false;
+    hosts.obey();
+
+    assertThat(ranksOn("x")).isEqualTo(2);
+    assertThat(hosts.isReady("x", TRAIN)).isTrue();
+  }
+
+  @Test
+  void aNewHostTakesOnlyItsShareOfAllServicesInAnUpdate() {
+    hosts.hasPreparation = true;
+    services =
+        IntStream.range(0, 6)
+            .boxed()
+            .collect(Collectors.toMap(i -> new WorldId("feed" + i), i -> Shape.of(1)));
+    join("1", "a", "b", "c");
+
+    join("2", "x");
+
+    assertThat(ranksOn("x")).as("its share, and as many again as a trial").isEqualTo(4);
+  }
+
+  @Test
+  void theRankOfALostHostIsPlacedEvenIfItHasFailedOnAllOthers() {
+    beginMoves();
+    hosts.fails = (node, rank) -> node.equals("b");
+    isSlow("");
+    hosts.fails = (node, rank) -> false;
+
+    hosts.remove("a");
+
+    assertThat(hosts.layout()).isEqualTo("bbbbbb");
+    assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
+  }
+
+  @Test
+  void aFailedMoveLeavesTheMovesOfOtherRanksAlone() {
+    hosts.hasPreparation = true;
+    join("1", "a", "b");
+    hosts.fails = (node, rank) -> node.equals("b") && rank == 0;
+    hosts.isSlow = (node, rank) -> node.equals("a") && rank == 1;
+    ChangeReply slow = scene.move(TRAIN, 1);
+    ChangeReply failing = scene.move(TRAIN, 0);
+
+    hosts.obey();
+
+    assertThat(scene.failure(failing)).contains("train[0]");
+    assertThat(scene.remaining(slow)).containsExactly("train[1]: being prepared on a");
+  }
+
+  @Test
+  void theTimeoutOfAMoveIncludesTheTimeForItsPreparation() {
+    hosts.hasPreparation = true;
+    join("1", "a", "b");
+
+    scene.move(TRAIN, 0);
+
+    Duration timeout = Scene.LIMITS.changeTimeout().plus(Scene.LIMITS.gracePeriod()).plusMinutes(1);
+    assertThat(scene.effects())
+        .contains(new Effect.StartDeadline(new Deadline.Stalled(TRAIN), timeout));
+  }
+
+  @Test
+  void onlyANewSwitchStartsTheTimeoutOfSwitches() {
+    Deadline switches = new Deadline.Switches(WorldId.SYSTEM);
+    join("1", "a");
+    scene.hasVersion("b", "1");
+    scene.poolHosts("b");
+    hosts.declare("b", services);
+    plan();
+    assertThat(scene.deadlines()).as("moves are only planned so far").doesNotContain(switches);
+
+    plan();
+    assertThat(scene.ended()).hasSize(1);
+    assertThat(scene.deadlines()).contains(switches);
+
+    plan();
+    assertThat(scene.deadlines()).doesNotContain(switches);
+  }
+
+  @Test
+  void aLargeServiceSwitchesATenthOfItsRanksAtATime() {
+    services = Map.of(TRAIN, Shape.parse("part=40"));
+    join("1", "a");
+    hosts.starts = 0;
+    isSlow("bcdef");
+    scene.effectsOf(core -> core.services().moves().postpone());
+    join("1", "b", "c", "d", "e", "f");
+
+    scene.effectsOf(core -> core.services().moves().resume());
+    hosts.obey();
+
+    assertThat(hosts.starts).isEqualTo(4);
+  }
+
+  @Test
+  void aHostWithAPreparationIsNotReadyBeforeItKnowsItsRanks() {
+    hosts.hasPreparation = true;
+    join("1", "a");
+    scene.effectsOf(core -> core.services().moves().postpone());
+
+    join("1", "b", "c", "d", "e", "f", "g");
+    assertThat(hosts.isReady("g", TRAIN)).isFalse();
+
+    scene.effectsOf(core -> core.services().moves().resume());
+    hosts.obey();
+    assertThat(hosts.isReady("g", TRAIN)).isTrue();
+  }
+
+  @Test
+  void aLeavingHostDoesNotWaitForRanksThatNeedNoPreparation() {
+    join("1", "a", "b");
+    isSlow("b");
+
+    assertThat(hosts.isAboutToLeave("a")).isTrue();
   }
 }

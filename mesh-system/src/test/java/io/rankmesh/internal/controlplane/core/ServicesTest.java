@@ -282,4 +282,28 @@ class ServicesTest {
     assertThat(scene.spawned()).containsExactly("b: eval[0]");
     assertThat(layout()).isEqualTo("bcbbcc");
   }
+
+  @Test
+  void aNewServiceGetsTheShapeThatMostHostsDeclare() {
+    scene.poolHosts("a", "b", "c", "d");
+    declares("a", Shape.parse("part=4"));
+    declares("b", Shape.parse("part=6"));
+    declares("c", Shape.parse("part=6"));
+    declares("d", Shape.parse("part=5"));
+    hosts.obey();
+
+    assertThat(layout()).isEqualTo("bcbcbc");
+  }
+
+  @Test
+  void aHostThatAnnouncesItselfAgainGetsItsPlanAgain() {
+    join("1", "a", "b");
+
+    declares("b", SHAPE);
+
+    assertThat(scene.all(Effect.PlanServices.class))
+        .singleElement()
+        .satisfies(plan -> assertThat(plan.host().node()).isEqualTo("b"))
+        .satisfies(plan -> assertThat(plan.ready()).containsExactly(TRAIN));
+  }
 }
