@@ -357,7 +357,7 @@ class ServiceMovesTest {
   }
 
   @Test
-  void aNewHostTakesOnlyItsShareOfAllServicesInAnUpdate() {
+  void aNewHostTakesAtMostTwiceItsShareOfAllServicesInAnUpdate() {
     hosts.hasPreparation = true;
     services =
         IntStream.range(0, 6)
