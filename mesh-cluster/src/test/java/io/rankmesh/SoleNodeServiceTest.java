@@ -20,11 +20,16 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,6 +134,36 @@ class SoleNodeServiceTest {
     var slow = ServiceSpec.of("slow", "part=1", Object.class, spawn -> stoppingAtPing());
 
     assertFinishesInThePhaseOfSharding(Mesh.get(node).service(slow.withStopMessage("finish")));
+  }
+
+  @Test
+  @DisplayName("SA-26: a service that is stopped starts again only when its stuck member has ended")
+  void aStuckMemberOutlastsTheStopOfItsWorld() {
+    formCluster(declare(""));
+    CountDownLatch entered = new CountDownLatch(1);
+    CompletableFuture<Done> database = new CompletableFuture<>();
+    Behavior<Ping> member =
+        Behaviors.receiveMessage(
+            ping -> {
+              entered.countDown();
+              database.join();
+              ping.replyTo().tell("pong");
+              return Behaviors.same();
+            });
+    Mesh mesh = Mesh.get(node);
+    ActorMesh<Ping> ledger = mesh.service("ledger", "part=1", Ping.class, spawn -> member);
+    WorldId world = new WorldId("ledger");
+    try {
+      ledger.cast(new Ping(node.ignoreRef()));
+      Waiting.await(entered);
+
+      assertThat(get(mesh.stop(List.of(world), Duration.ZERO)).unresponsive()).hasSize(1);
+      assertThat(get(mesh.snapshot(SnapshotFilter.world(world))).worlds()).isEmpty();
+    } finally {
+      database.complete(Done.getInstance());
+    }
+
+    assertThat(get(ledger.ask(String.class, Ping::new).one())).isEqualTo("pong");
   }
 
   private static Behavior<Object> stoppingAtPing() {

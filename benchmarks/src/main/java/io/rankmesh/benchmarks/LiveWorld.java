@@ -38,6 +38,7 @@ final class LiveWorld {
           Duration.ofMinutes(2),
           Duration.ofSeconds(5),
           Duration.ofSeconds(1),
+          Duration.ofSeconds(2),
           Duration.ofSeconds(10),
           2_000,
           Duration.ofHours(1),

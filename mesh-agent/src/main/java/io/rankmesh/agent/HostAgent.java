@@ -487,7 +487,7 @@ public final class HostAgent {
             identity(),
             ProcIncarnations.of(children.mayBeRunning()),
             children.health().poll(),
-            children.services().report(),
+            children.reportServices(),
             setup.now().isBefore(downedHostsStopAt)));
   }
 

@@ -15,7 +15,8 @@ import java.util.function.Function;
  * @param actorsStopped actors that stopped in time
  * @param actorsAborted actors that were still running when their timeout expired
  * @param exited how the processes of the procs terminated, as reported by their hosts
- * @param unresponsive procs and hosts that did not reply; they may still be running
+ * @param unresponsive procs and hosts that did not reply, and members of services that ignore an
+ *     interrupt; they may still be running
  */
 public record ShutdownReport(
     List<WorldId> worlds,

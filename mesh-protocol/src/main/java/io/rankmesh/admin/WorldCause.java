@@ -134,6 +134,55 @@ public sealed interface WorldCause {
     }
   }
 
+  /**
+   * Ranks of a service should move or restart, but have to wait. Their members keep running.
+   *
+   * @param node the node that they wait for, if the reason concerns one
+   */
+  record MoveDelayed(RankSet ranks, Reason reason, Optional<String> node) implements WorldCause {
+
+    /** What a move or restart waits for. */
+    public enum Reason {
+      /** A node has joined within the last {@code mesh.system.rebalance-delay}. */
+      NODE_JOINED("a node has just joined, and more may follow (mesh.system.rebalance-delay)"),
+      /** The node is shutting down, and may be running the control plane. */
+      NODE_LEAVING("node %s is leaving the cluster"),
+      /** The node runs the ranks, and can't be told to stop them. */
+      HOST_UNREACHABLE("the old host %s does not respond"),
+      /** The node is their new host, and has yet to show that its members start. */
+      HOST_ON_TRIAL("the first member on the new host %s has not served for long enough"),
+      /** The limit on the ranks that are down at the same time is reached. */
+      OTHER_SWITCHES("other ranks are moving, and do not serve yet"),
+      /** The ranks are the only ones that serve their shards. */
+      LAST_REPLICA("another replica of the shard must serve first"),
+      /** No other host is usable, has declared the service and accepts the ranks. */
+      NO_HOST("no other host is available; start a node that declares the service"),
+      /** The node has not answered the check that precedes each planned stop. */
+      UNCONFIRMED("host %s has not yet confirmed its state");
+
+      private final String text;
+
+      Reason(String text) {
+        this.text = text;
+      }
+    }
+
+    /**
+     * Returns the reason in words.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public String explanation() {
+      return reason.text.formatted(node.map(RankFailure::address).orElse(""));
+    }
+
+    @Override
+    public String toString() {
+      return "ranks [%s] wait to move or restart, because %s".formatted(ranks, explanation());
+    }
+  }
+
   /** A host has failed to prepare or start ranks of a service. They may be serving elsewhere. */
   record CannotStart(String node, RankSet ranks, String error) implements WorldCause {
     @Override

@@ -168,7 +168,7 @@ public final class SystemActor {
       StashBuffer<ControlPlaneCommand> waiting,
       ControlPlaneSetup setup,
       ActorRef<EpochSupervisor.Poisoned> supervisor) {
-    timers.startSingleTimer(new WriteOverdue(), setup.settings().slowWriteThreshold());
+    timers.startSingleTimer(new WriteOverdue(), setup.settings().limits().slowWrite());
     load(context, setup);
     return ReceiveBuilder.<ControlPlaneCommand>create()
         .onMessage(
@@ -337,7 +337,7 @@ public final class SystemActor {
   }
 
   private void store(List<WorldRecord> records) {
-    timers.startSingleTimer(new WriteOverdue(), setup.settings().slowWriteThreshold());
+    timers.startSingleTimer(new WriteOverdue(), setup.settings().limits().slowWrite());
     context.pipeToSelf(
         setup.store().save(previous.epoch(), records),
         (done, error) -> new Stored(Optional.ofNullable(error)));

@@ -237,7 +237,7 @@ class SystemStopTest {
   }
 
   private static HostStopResult stopped() {
-    return new HostStopResult("h", List.of(), Optional.empty());
+    return HostStopResult.of("h", List.of(), List.of());
   }
 
   private static ShutdownReport outcome(TestProbe<StopReply> caller) {

@@ -28,6 +28,7 @@ import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
 import io.rankmesh.internal.host.core.StoppedWorld;
 import io.rankmesh.internal.host.outputstore.OutputStore;
 import io.rankmesh.internal.proc.MemberSetup;
+import io.rankmesh.internal.protocol.ServiceReport;
 import io.rankmesh.internal.subprocess.ChildProcess;
 import io.rankmesh.internal.subprocess.LeasePeriod;
 import io.rankmesh.internal.time.Timers;
@@ -261,7 +262,7 @@ public final class ChildSupervisor {
       reportStart(each, launched.pid());
       table.launched(each, launched.pid());
     }
-    if (table.running(proc).filter(child -> child.state() != ChildState.STOPPING).isEmpty()) {
+    if (isStoppingOrGone(proc)) {
       return;
     }
     Launch launch = table.launch(proc);
@@ -292,6 +293,10 @@ public final class ChildSupervisor {
 
   private boolean isRunning(ProcIncarnation proc) {
     return table.running(proc).filter(child -> child.state() == ChildState.RUNNING).isPresent();
+  }
+
+  private boolean isStoppingOrGone(ProcIncarnation proc) {
+    return table.running(proc).filter(child -> child.state() != ChildState.STOPPING).isEmpty();
   }
 
   /** Starts the agent of a program, which joins the control plane. */
@@ -399,6 +404,16 @@ public final class ChildSupervisor {
    */
   public List<ProcIncarnation> mayBeRunning() {
     return Stream.concat(table.procs().stream(), members.keySet().stream()).distinct().toList();
+  }
+
+  /** Returns the procs of services that the host has given up on, and whose members still run. */
+  Stream<ProcIncarnation> stuck() {
+    return members.keySet().stream().filter(lifecycle::isAbandoned);
+  }
+
+  /** Returns the state of each service that this host has declared. */
+  public Map<WorldId, ServiceReport> reportServices() {
+    return services.report(this::isStoppingOrGone);
   }
 
   /**

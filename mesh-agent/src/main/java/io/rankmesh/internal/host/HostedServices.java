@@ -13,6 +13,7 @@ import io.rankmesh.internal.proc.MemberSetup;
 import io.rankmesh.internal.proc.MemberSetup.State;
 import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.internal.protocol.ServiceReport;
+import io.rankmesh.internal.protocol.ServiceReport.PlanId;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.topology.ProcId;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -45,6 +47,7 @@ public final class HostedServices {
   private final HostSetup setup;
   private final Preparations preparations;
   private final Map<WorldId, Service> services = new HashMap<>();
+  private PlanId followed = PlanId.NONE;
 
   public HostedServices(
       ActorContext<HostAgentCommand> context, Timers<HostAgentCommand> timers, HostSetup setup) {
@@ -62,6 +65,11 @@ public final class HostedServices {
   }
 
   public void follow(HostMessage.ServicePlan plan) {
+    PlanId latest = new PlanId(plan.epoch(), plan.number());
+    if (!latest.equals(followed)) {
+      followed = latest;
+      reportSoon();
+    }
     services.forEach(
         (id, service) -> {
           service.expect(plan.arriving().getOrDefault(id, RankSet.none()));
@@ -92,9 +100,14 @@ public final class HostedServices {
     of(ended.rank()).orElseThrow().onPreparationEnded(ended.rank());
   }
 
-  public Map<WorldId, ServiceReport> report() {
+  /**
+   * @param isStopping tests whether a proc has been told to stop. A control plane that has just
+   *     taken over may not know that.
+   */
+  Map<WorldId, ServiceReport> report(Predicate<ProcIncarnation> isStopping) {
     return services.values().stream()
-        .collect(Collectors.toMap(service -> service.spec.id(), Service::report));
+        .collect(
+            Collectors.toMap(service -> service.spec.id(), service -> service.report(isStopping)));
   }
 
   /**
@@ -219,7 +232,7 @@ public final class HostedServices {
       }
     }
 
-    ServiceReport report() {
+    ServiceReport report(Predicate<ProcIncarnation> isStopping) {
       used.forEach(
           (proc, task) -> task.error().ifPresent(why -> members.put(proc, new State.Failing(why))));
       Map<Integer, String> stuck = new HashMap<>();
@@ -234,11 +247,12 @@ public final class HostedServices {
       return new ServiceReport(
           new ServiceLayout(spec.shape(), spec.replicas()),
           spec.preparation().map(Preparation::leaveTimeout),
+          followed,
           ready.isDone(),
           ahead.keySet().stream()
               .filter(rank -> requireNonNull(ahead.get(rank)).value().isDone())
               .collect(Collectors.toSet()),
-          ranksIn(State.Serving.class),
+          ranksIn(State.Serving.class, isStopping.negate()),
           members.containsValue(new State.Serving(/* isSettled= */ false)),
           ranksIn(State.Failing.class),
           failures.report(setup.now()),
@@ -246,8 +260,13 @@ public final class HostedServices {
     }
 
     private Set<Integer> ranksIn(Class<? extends State> state) {
+      return ranksIn(state, any -> true);
+    }
+
+    private Set<Integer> ranksIn(
+        Class<? extends State> state, Predicate<ProcIncarnation> isCounted) {
       return members.keySet().stream()
-          .filter(proc -> state.isInstance(members.get(proc)))
+          .filter(proc -> state.isInstance(members.get(proc)) && isCounted.test(proc))
           .map(HostedServices::rank)
           .collect(Collectors.toSet());
     }

@@ -126,6 +126,7 @@ class HostStopTest extends HostTest {
         new HostStopResult(
             TestHost.NODE,
             List.of(),
+            List.of(),
             Optional.of("it is from epoch 4, but the control plane is now in epoch 5"));
     caller.expectMessage(ignored);
     caller.expectMessage(ignored);

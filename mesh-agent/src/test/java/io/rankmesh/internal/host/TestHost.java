@@ -287,7 +287,7 @@ final class TestHost implements AutoCloseable {
   }
 
   static HostStopResult ended(ProcTermination... ends) {
-    return HostStopResult.of(NODE, List.of(ends));
+    return HostStopResult.of(NODE, List.of(ends), List.of());
   }
 
   static ProcExited exited(ProcId proc, ProcExit.Outcome outcome, String... stderr) {

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.protocol;
 
+import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostMessage;
 import java.time.Duration;
 import java.util.Map;
@@ -12,8 +13,10 @@ import java.util.Set;
  *
  * @param layout what the host has declared
  * @param leaveTimeout present if the declaration has a preparation
+ * @param plan the latest {@link HostMessage.ServicePlan} that the host has followed
  * @param isReady whether a {@link HostMessage.ServicePlan} has ever called the host ready
  * @param prepared the ranks whose prepared values wait for their members
+ * @param serving the ranks whose members have started, and have not been told to stop
  * @param isSettling whether a serving member has only just started, so that its start may still
  *     fail
  * @param failing the ranks whose members are on this host, and can't start
@@ -22,6 +25,7 @@ import java.util.Set;
 public record ServiceReport(
     ServiceLayout layout,
     Optional<Duration> leaveTimeout,
+    PlanId plan,
     boolean isReady,
     Set<Integer> prepared,
     Set<Integer> serving,
@@ -29,6 +33,16 @@ public record ServiceReport(
     Set<Integer> failing,
     FailedStarts failed,
     Map<Integer, String> stuck) {
+
+  /** The {@code epoch} and {@code number} of a plan. Each control plane counts from zero. */
+  public record PlanId(Epoch epoch, long number) {
+    public static final PlanId NONE = new PlanId(new Epoch(0), 0);
+
+    /** Returns whether this is the other plan, or a later one of the same control plane. */
+    public boolean isAtLeast(PlanId other) {
+      return epoch.equals(other.epoch) && number >= other.number;
+    }
+  }
 
   /**
    * The ranks that could not be prepared or started on the host, wherever they are now.

@@ -79,15 +79,17 @@ public sealed interface HostMessage extends ProtocolMessage {
   /**
    * Tells a host what to do for its services, in place of any earlier plan. The control plane sends
    * this message when the plan changes, and after each {@link Announcement}, which makes up for a
-   * loss. There is no reply.
+   * loss.
    *
+   * @param number rises when the control plane wants the host to confirm its state. The host then
+   *     sends an announcement that names this number.
    * @param arriving the ranks that are about to start on the host. It prepares these, and discards
    *     any other unused value.
    * @param ready the services that no longer keep the host from becoming ready
    * @hidden
    */
   @InternalApi
-  record ServicePlan(Epoch epoch, Map<WorldId, RankSet> arriving, Set<WorldId> ready)
+  record ServicePlan(Epoch epoch, long number, Map<WorldId, RankSet> arriving, Set<WorldId> ready)
       implements HostMessage, OfEpoch {}
 
   /**

@@ -4,6 +4,7 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.protocol.ProtocolMessage;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
@@ -18,12 +19,15 @@ import java.util.stream.Stream;
  *
  * @param node address of the host's cluster node
  * @param ended the procs that this request terminated, grouped by outcome
+ * @param stuck the procs of services whose members have outlasted their interrupt, and still run.
+ *     The stop is not confirmed while there are any.
  * @param ignored the reason when nothing was stopped because the request had an older epoch
  */
-public record HostStopResult(String node, List<ProcTerminations> ended, Optional<String> ignored)
+public record HostStopResult(
+    String node, List<ProcTerminations> ended, List<ProcId> stuck, Optional<String> ignored)
     implements ProtocolMessage {
   /** Creates the result for procs that have terminated. */
-  public static HostStopResult of(String node, List<ProcTermination> ended) {
+  public static HostStopResult of(String node, List<ProcTermination> ended, List<ProcId> stuck) {
     Map<ProcTerminations, List<Integer>> ranks = new LinkedHashMap<>();
     for (ProcTermination termination : ended) {
       var alike =
@@ -36,12 +40,17 @@ public record HostStopResult(String node, List<ProcTerminations> ended, Optional
     }
     List<ProcTerminations> together = new ArrayList<>();
     ranks.forEach((alike, some) -> together.add(alike.with(some)));
-    return new HostStopResult(node, together, Optional.empty());
+    return new HostStopResult(node, together, stuck, Optional.empty());
   }
 
   /** Creates the result for a request that was ignored. */
   public static HostStopResult ignored(String node, String why) {
-    return new HostStopResult(node, List.of(), Optional.of(why));
+    return new HostStopResult(node, List.of(), List.of(), Optional.of(why));
+  }
+
+  /** Returns whether the request was obeyed, and has left no member of this world running. */
+  public boolean confirmsStopOf(WorldId world) {
+    return ignored.isEmpty() && stuck.stream().noneMatch(proc -> proc.world().equals(world));
   }
 
   /** Returns each proc that this request terminated. */

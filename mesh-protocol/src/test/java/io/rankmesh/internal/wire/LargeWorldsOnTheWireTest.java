@@ -77,7 +77,7 @@ class LargeWorldsOnTheWireTest {
   void stopResultsFitAFrame(RankSet ranks) {
     List<ProcTermination> ended = ranks.stream().mapToObj(LargeWorldsOnTheWireTest::end).toList();
 
-    HostStopResult result = HostStopResult.of("akka://mesh@127.0.0.1:25520", ended);
+    HostStopResult result = HostStopResult.of("akka://mesh@127.0.0.1:25520", ended, List.of());
 
     fits(result);
     List<ProcTermination> read = result.each().toList();

@@ -100,7 +100,8 @@ public final class EffectRunner {
       setup
           .transport()
           .send(
-              host(plan.host()), new HostMessage.ServicePlan(epoch, plan.arriving(), plan.ready()));
+              host(plan.host()),
+              new HostMessage.ServicePlan(epoch, plan.number(), plan.arriving(), plan.ready()));
     } else if (effect instanceof Effect.RefuseHost refuse) {
       context.getLog().error("{}", refuse.refusal());
       host(refuse.host()).tell(new HostMessage.Refused(epoch, refuse.refusal()));

@@ -120,7 +120,7 @@ public final class Reports {
       onReport(important.report());
       return () -> important.replyTo().tell(new Ack());
     } else if (report instanceof HostReport.Leaving leaving) {
-      return worlds.hosts().leaving(leaving.node())
+      return worlds.hosts().reportsLeaving(leaving.node())
           ? () -> leaving.replyTo().tell(new Ack())
           : NO_REPLY;
     } else if (report instanceof HostReport.AboutToLeave leaving) {
@@ -207,7 +207,21 @@ public final class Reports {
     }
   }
 
+  /** Passes a cluster event to the core, and polls each host for as long as it is a member. */
   public void onMember(MembershipEvent event) {
+    if (event instanceof MembershipEvent.HostUp up) {
+      Duration interval = setup.settings().announceInterval();
+      polls.put(up.node(), new PollHost(up));
+      timers.startTimerWithFixedDelay(up.node(), new PollHost(up), Duration.ZERO, interval);
+    } else if (event instanceof MembershipEvent.NodeRemoved removed) {
+      polls.remove(removed.node());
+      timers.cancel(removed.node());
+    }
+    apply(event, worlds, setup.now());
+  }
+
+  /** Passes a cluster event to the core. */
+  public static void apply(MembershipEvent event, Worlds worlds, Instant now) {
     if (event instanceof MembershipEvent.HostJoining joining) {
       worlds.hosts().expect(joining.node());
       worlds.services().moves().postpone();
@@ -216,23 +230,18 @@ public final class Reports {
       worlds.services().expect(up.node());
       worlds.services().moves().postpone();
       worlds.hosts().hasVersion(up.node(), up.version());
-      Duration interval = setup.settings().announceInterval();
-      polls.put(up.node(), new PollHost(up));
-      timers.startTimerWithFixedDelay(up.node(), new PollHost(up), Duration.ZERO, interval);
     } else if (event instanceof MembershipEvent.NodeLeaving leaving) {
       worlds.hosts().leaving(leaving.node());
     } else if (event instanceof MembershipEvent.Members members) {
-      worlds.hosts().present(members.nodes(), setup.now());
+      worlds.hosts().present(members.nodes(), now);
     } else if (event instanceof MembershipEvent.NodeUnreachable unreachable) {
-      worlds.hosts().unreachable(unreachable.node(), setup.now());
+      worlds.hosts().unreachable(unreachable.node(), now);
     } else if (event instanceof MembershipEvent.NodeReachable reachable) {
-      worlds.hosts().reachable(reachable.node(), setup.now());
+      worlds.hosts().reachable(reachable.node(), now);
     } else if (event instanceof MembershipEvent.LocalProcsLost lost) {
-      worlds.hosts().localProcsLost(lost.node(), setup.now());
+      worlds.hosts().localProcsLost(lost.node(), now);
     } else if (event instanceof MembershipEvent.NodeRemoved removed) {
-      polls.remove(removed.node());
-      timers.cancel(removed.node());
-      worlds.hosts().removed(removed.node(), setup.now());
+      worlds.hosts().removed(removed.node(), now);
     }
   }
 

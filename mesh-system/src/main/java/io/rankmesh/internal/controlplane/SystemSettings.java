@@ -19,7 +19,6 @@ import java.util.List;
  * @param takeoverTimeout how long requests wait for procs to rejoin after a takeover
  * @param subscriptionTimeout how long a subscription lasts without renewal
  * @param silentCreatorTimeout how long a world outlasts a creator that may only be paused
- * @param slowWriteThreshold how long requests wait for a write before they are served without it
  * @param waitingRequests how many messages are stashed while the control plane loads the stored
  *     state, or until hosts and procs have reported
  */
@@ -31,7 +30,6 @@ public record SystemSettings(
     Duration subscriptionTimeout,
     Duration silentCreatorTimeout,
     Duration takeoverTimeout,
-    Duration slowWriteThreshold,
     int waitingRequests) {
   private static final String EVICTION = "world-eviction-timeout";
 
@@ -54,6 +52,7 @@ public record SystemSettings(
             in.positiveDurationOrAuto(EVICTION, AUTO_EVICTION),
             Settings.at(root, "mesh.client").duration("grace-period"),
             in.positiveDuration("advanced.retry-interval"),
+            in.positiveDuration("advanced.slow-write-threshold"),
             in.positiveDuration("rebalance-delay"),
             in.integer("max-processes-per-host", 1, 100_000),
             in.positiveDuration("completed-world-retention"),
@@ -68,7 +67,6 @@ public record SystemSettings(
         in.positiveDuration("subscription-timeout"),
         in.duration("silent-creator-timeout"),
         in.positiveDuration("advanced.takeover-timeout"),
-        in.positiveDuration("advanced.slow-write-threshold"),
         in.integer("advanced.max-waiting-requests", 1, Integer.MAX_VALUE));
   }
 

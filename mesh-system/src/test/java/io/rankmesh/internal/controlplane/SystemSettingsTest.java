@@ -27,6 +27,7 @@ class SystemSettingsTest {
                     Duration.ofSeconds(30),
                     Duration.ofSeconds(30),
                     Duration.ofSeconds(1),
+                    Duration.ofSeconds(2),
                     Duration.ofSeconds(10),
                     2_000,
                     Duration.ofHours(1),
@@ -40,7 +41,6 @@ class SystemSettingsTest {
                 Duration.ofSeconds(20),
                 Duration.ofHours(5),
                 Duration.ofSeconds(5),
-                Duration.ofSeconds(2),
                 100_000));
   }
 

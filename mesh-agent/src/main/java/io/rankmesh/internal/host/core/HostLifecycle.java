@@ -62,6 +62,11 @@ public final class HostLifecycle {
     return agents.remove(proc) || abandoned.remove(proc);
   }
 
+  /** Returns whether a LOCAL proc counts as exited, although its actors may still run. */
+  public boolean isAbandoned(ProcIncarnation proc) {
+    return abandoned.contains(proc);
+  }
+
   public void stopRequested(Extent extent) {
     stop = Optional.of(extent);
   }

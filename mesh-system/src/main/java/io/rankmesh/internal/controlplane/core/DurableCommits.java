@@ -18,6 +18,10 @@ import java.util.stream.Stream;
  * <p>Effects and replies stay in order. Changes that arrive during a write are stored together in
  * the next write, so a record is built once per write, not once per input.
  *
+ * <p>The one exception is the stop of a service's member for a planned move or restart. It is right
+ * only while the member's successor can start, so it must not wait. Its goal has been stored
+ * before.
+ *
  * <p>A write that waits, as on a full disk, becomes {@linkplain #overdue overdue}. Replies that
  * show only {@link StoredWorlds} may then {@link #bypass} it.
  */
@@ -64,7 +68,7 @@ public final class DurableCommits {
    * stored. A reply to a stop request therefore means that everyone was notified.
    */
   public void submitRequest(Runnable reply, Instant now) {
-    waiting.add(new Batch(worlds.takeEffects(now), reply));
+    waiting.add(new Batch(takeWaitingEffects(now), reply));
     advance(now);
   }
 
@@ -73,11 +77,26 @@ public final class DurableCommits {
    * it gets one. Behind an overdue write, that reply may be dropped.
    */
   public void submit(Runnable reply, Instant now) {
-    List<Effect> effects = worlds.takeEffects(now);
+    List<Effect> effects = takeWaitingEffects(now);
     if (!isOverdue || !effects.isEmpty() || waiting.size() < MAX_WAITING) {
       waiting.add(new Batch(effects, reply));
     }
     advance(now);
+  }
+
+  /**
+   * Runs the effects of the last input that must not wait for the store, and returns the others.
+   */
+  private List<Effect> takeWaitingEffects(Instant now) {
+    List<Effect> later = new ArrayList<>();
+    for (Effect effect : worlds.takeEffects(now)) {
+      if (effect instanceof Effect.TerminateProcs stop && stop.isImmediate()) {
+        run.accept(List.of(stop));
+      } else {
+        later.add(effect);
+      }
+    }
+    return later;
   }
 
   private void advance(Instant now) {

@@ -111,9 +111,7 @@ public record HostEvents(
     }
   }
 
-  /**
-   * Handles a host whose node shuts down in order. Returns whether its restartable ranks have left.
-   */
+  /** Handles a member that leaves the cluster. Returns whether its restartable ranks have left. */
   public boolean leaving(ClusterNode node) {
     if (state.isRemoved(node)) {
       return true;
@@ -123,12 +121,29 @@ public record HostEvents(
   }
 
   /**
+   * Handles a host's report that its node shuts down in order, which precedes its leave. Returns
+   * whether it need not wait any longer.
+   */
+  public boolean reportsLeaving(ClusterNode node) {
+    return isKnownHost(node) ? leaving(node) : takeover.isClusterKnown();
+  }
+
+  /**
+   * Returns whether a host is a member, or may still run ranks, so that {@link #removed} will be
+   * called for it. What any other node reports must not be recorded, because nothing would ever
+   * undo it. Such a node is gone, or repeats its report until its membership is known.
+   */
+  private boolean isKnownHost(ClusterNode node) {
+    return state.hosts().on(node).isPresent() || shutdowns.expects(node);
+  }
+
+  /**
    * Handles a host that serves until others have prepared its ranks. Returns whether it need not
    * wait any longer.
    */
   public boolean aboutToLeave(ClusterNode node) {
-    if (state.isRemoved(node)) {
-      return true;
+    if (!isKnownHost(node)) {
+      return takeover.isClusterKnown();
     }
     state.hosts().leaving(node);
     state.hosts().on(node).ifPresent(state::hostUnusable);

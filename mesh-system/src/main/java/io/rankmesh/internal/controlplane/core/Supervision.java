@@ -141,6 +141,9 @@ public record Supervision(
           .flatMap(ProcSlot::lateJoin)
           .ifPresent(join -> joining.join(join, now));
     }
+    slot(proc, incarnation)
+        .filter(slot -> wasStoppedByPredecessor(slot, exit))
+        .ifPresent(slot -> worldOf(slot).ranks().transition(slot, new Stopping(slot.joined())));
     ProcExit explained =
         slot(proc, incarnation)
             .filter(slot -> slot.state().isActive() && !worldOf(slot).isStopping())
@@ -155,6 +158,19 @@ public record Supervision(
             : new ProcHealth.Exited(explained);
     ended(slot(proc, incarnation).stream().toList(), health, now);
     shutdowns.procExited(proc, incarnation, exit);
+  }
+
+  /**
+   * Returns whether an exit is the result of a planned stop that an earlier control plane has sent,
+   * but not stored. The proc of a service exits cleanly only on request.
+   */
+  private boolean wasStoppedByPredecessor(ProcSlot slot, ProcExit exit) {
+    WorldState world = worldOf(slot);
+    return world.isService()
+        && world.isConverging()
+        && exit.isClean()
+        && slot.state().isActive()
+        && world.goal().isOutdated(slot);
   }
 
   /** Starts the programs that have waited for a port on the first host, or fails them. */

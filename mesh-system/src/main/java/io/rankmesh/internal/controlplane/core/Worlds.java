@@ -296,7 +296,9 @@ public final class Worlds {
     } else if (deadline instanceof Deadline.Rebalance) {
       services.moves().resume();
     } else if (deadline instanceof Deadline.Planning) {
-      services.plan();
+      services.plan(now);
+    } else if (deadline instanceof Deadline.Confirmations) {
+      services.moves().reconsider();
     } else if (deadline instanceof Deadline.Switches) {
       services.moves().switchesTimedOut();
     } else if (deadline instanceof Deadline.ProgramsKilled) {

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class DurableCommitsTest {
@@ -74,6 +77,24 @@ class DurableCommitsTest {
     commits.saved();
 
     assertThat(effects).startsWith(eviction); // so that a waiting effect can still cancel it
+  }
+
+  @Test
+  @DisplayName("SA-32: the stop of a member that has been checked does not wait for its write")
+  void aCheckedStopDoesNotWait() {
+    Scene scene = new Scene();
+    ServiceHosts hosts = new ServiceHosts(scene);
+    hosts.join(Map.of(Scene.TRAIN, Shape.of(1)), "1", "a", "b");
+    scene.move(Scene.TRAIN, 0);
+    Effect.Deadline planning = new Effect.Deadline.Planning(WorldId.SYSTEM);
+    scene.effectsOf(core -> core.deadlineExpired(planning, scene.now));
+    hosts.followPlans();
+
+    scene.worlds.deadlineExpired(planning, scene.now);
+    new DurableCommits(scene.worlds, records -> {}, effects::addAll, event -> {})
+        .submit(() -> {}, scene.now);
+
+    assertThat(effects).singleElement().isInstanceOf(Effect.TerminateProcs.class);
   }
 
   private void create(WorldId world, Runnable reply) {

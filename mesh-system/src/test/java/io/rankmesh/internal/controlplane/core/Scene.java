@@ -77,6 +77,7 @@ final class Scene {
           Duration.ofSeconds(30),
           Duration.ofSeconds(4),
           Duration.ofSeconds(1),
+          Duration.ofSeconds(2),
           Duration.ofSeconds(10),
           2_000,
           Duration.ofHours(1),
@@ -114,6 +115,10 @@ final class Scene {
     forgetEffects();
     worlds.load(List.copyOf(records.values()), now);
     keep();
+  }
+
+  Epoch epoch() {
+    return epoch;
   }
 
   void present(String... nodes) {
@@ -205,7 +210,9 @@ final class Scene {
   }
 
   void hostAnswers(Effect.StopRequest request, ProcTermination... ended) {
-    worlds.hosts().stopped(request, HostStopResult.of(request.host().node(), List.of(ended)), now);
+    worlds
+        .hosts()
+        .stopped(request, HostStopResult.of(request.host().node(), List.of(ended), List.of()), now);
     keep();
   }
 

@@ -3,11 +3,13 @@ package io.rankmesh.internal.controlplane.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcInfo;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.internal.protocol.ServiceReport;
 import io.rankmesh.internal.protocol.ServiceReport.FailedStarts;
+import io.rankmesh.internal.protocol.ServiceReport.PlanId;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.ProcIncarnations;
 import io.rankmesh.topology.ProcId;
@@ -37,12 +39,17 @@ final class ServiceHosts {
   private final Scene scene;
   private final Map<String, Map<WorldId, Shape>> declared = new TreeMap<>();
   private final Map<String, Effect.PlanServices> plans = new HashMap<>();
+  private final Map<String, PlanId> followed = new HashMap<>();
   private final Map<String, Set<ProcId>> failed = new HashMap<>();
   private final Map<ProcId, String> running = new HashMap<>();
   private final Map<String, Map<WorldId, ServiceReport>> reported = new HashMap<>();
   private final Map<ProcId, String> blocked = new HashMap<>();
 
   Predicate<String> hasReplicas = node -> false;
+
+  /** Selects the hosts that get no plans, as after a crash that is not detected yet. */
+  Predicate<String> isSilent = node -> false;
+
   boolean hasPreparation;
   boolean awaitsDownedHosts;
   boolean isSettling;
@@ -100,6 +107,26 @@ final class ServiceHosts {
     obey();
   }
 
+  /** Lets the silent hosts receive their plans again. */
+  void endSilence() {
+    isSilent = node -> false;
+    declared.forEach(this::declare);
+    obey();
+  }
+
+  /** Follows the plans that were sent so far, and reports the results. Ignores other requests. */
+  void followPlans() {
+    scene.all(Effect.PlanServices.class).forEach(this::obey);
+    declared.forEach(this::declare);
+  }
+
+  /** Returns the moves that the subscribers know to be waiting. */
+  List<WorldCause> delays() {
+    return scene.cachedWorld().toSnapshot().problems().others().stream()
+        .filter(WorldCause.MoveDelayed.class::isInstance)
+        .toList();
+  }
+
   /** Follows all requests and reports the results, until nothing changes. */
   void obey() {
     do {
@@ -117,7 +144,10 @@ final class ServiceHosts {
 
   private void obey(Effect request) {
     if (request instanceof Effect.PlanServices plan) {
-      plans.put(plan.host().node(), plan);
+      if (!isSilent.test(plan.host().node())) {
+        plans.put(plan.host().node(), plan);
+        followed.put(plan.host().node(), new PlanId(scene.epoch(), plan.number()));
+      }
     } else if (request instanceof Effect.StartDeadline timer
         && timer.deadline() instanceof Effect.Deadline.Planning) {
       scene.effectsOf(core -> core.deadlineExpired(timer.deadline(), scene.now));
@@ -180,6 +210,7 @@ final class ServiceHosts {
     return new ServiceReport(
         new ServiceLayout(shape, Optional.of("replica").filter(any -> hasReplicas.test(node))),
         Optional.of(Duration.ofMinutes(1)).filter(any -> hasPreparation),
+        followed.getOrDefault(node, PlanId.NONE),
         isReady(node, id),
         prepared,
         serving,

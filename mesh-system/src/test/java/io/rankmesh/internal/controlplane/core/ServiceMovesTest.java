@@ -421,6 +421,8 @@ class ServiceMovesTest {
     assertThat(scene.deadlines()).as("moves are only planned so far").doesNotContain(switches);
 
     plan();
+    hosts.followPlans();
+    plan();
     assertThat(scene.ended()).hasSize(1);
     assertThat(scene.deadlines()).contains(switches);
 

@@ -194,7 +194,8 @@ class UnconfirmedStopTest {
   void anIgnoredStopStaysUnconfirmed() {
     stopsDuringAPartition();
 
-    HostStopResult ignored = new HostStopResult("p", List.of(), Optional.of("an older epoch"));
+    HostStopResult ignored =
+        new HostStopResult("p", List.of(), List.of(), Optional.of("an older epoch"));
     scene.worlds.hosts().stopped(stop, ignored, scene.now);
 
     assertThat(refusal()).contains("have not confirmed its stop: p");

@@ -18,7 +18,10 @@ final class Application {
   /** The probability that any other load fails, and also that it hangs. */
   double flakiness;
 
-  /** When loads stop failing, and those that hang return. */
+  /** The probability that a member which should stop is in a handler that ignores interrupts. */
+  double stickiness;
+
+  /** When loads stop failing, and the loads and handlers that hang return. */
   long healsAt;
 
   private final Mesh mesh;
@@ -40,5 +43,11 @@ final class Application {
   boolean fails(int hostVersion, int rank) {
     return mesh.clock.now() < healsAt
         && (hostVersion == brokenVersion || rank == corruptRank || mesh.clock.chance(flakiness));
+  }
+
+  /** Returns when the handler of a member that should stop now returns; 0 if it is not stuck. */
+  long stuckUntil() {
+    long now = mesh.clock.now();
+    return now < healsAt && mesh.clock.chance(stickiness) ? mesh.clock.between(now, healsAt) : 0;
   }
 }

@@ -1,18 +1,14 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.internal.protocol.WorldRecord;
-import io.rankmesh.topology.ProcIncarnation;
-import java.util.HashSet;
-import java.util.Set;
 
 /** Checks the guarantees of the control plane during a simulation. */
 final class Checker {
   final ProcessChecker processes;
   final WorldChecker worlds;
   final ChangeChecker changes;
-
-  /** The members of services that an operator has restarted. */
-  final Set<ProcIncarnation> restarted = new HashSet<>();
+  final SwitchChecker switches;
+  final ServiceChecker services;
 
   private final Mesh mesh;
 
@@ -21,6 +17,8 @@ final class Checker {
     this.processes = new ProcessChecker(mesh);
     this.worlds = new WorldChecker(mesh);
     this.changes = new ChangeChecker(mesh);
+    this.switches = new SwitchChecker(mesh);
+    this.services = new ServiceChecker(mesh);
   }
 
   /** Fails the simulation unless {@code holds} is true. */
@@ -35,6 +33,10 @@ final class Checker {
   void tick() {
     worlds.tick();
     changes.tick();
+    if (mesh.hasServices()) {
+      switches.tick();
+      services.tick();
+    }
   }
 
   /** A majority has stored the record. */

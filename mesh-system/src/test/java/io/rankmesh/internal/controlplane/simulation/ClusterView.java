@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The cluster as seen by one control-plane node. On the majority side the view is accurate. On
- * another side no nodes join or are removed, and silent nodes are unreachable. A removed host is
+ * The cluster as seen by one control-plane node. On the kept side the view is accurate. On another
+ * side no nodes join or are removed, and silent nodes are unreachable. A removed host is
  * unreachable until its lease has expired or its exit is known.
  */
 final class ClusterView {
@@ -27,11 +27,15 @@ final class ClusterView {
   /** The removed hosts that may still run ranks, and since when this node knows it. */
   private final Map<Node, Long> lost = new LinkedHashMap<>();
 
+  /** Those of them whose local procs have been reported as lost. */
+  private final Set<Node> withoutLocalProcs = new HashSet<>();
+
   private long seenVersion = -1;
 
   private static final class Known {
     final Member member;
     boolean isUnreachable;
+    boolean isLeaving;
     long silentSince = Long.MAX_VALUE;
 
     Known(Member member) {
@@ -64,19 +68,23 @@ final class ClusterView {
     if (!node.isRunning()) {
       return;
     }
-    boolean inMajority = cluster.isInMajority(node);
-    if ((inMajority || known.isEmpty()) && seenVersion != cluster.version()) {
+    boolean isOnKeptSide = cluster.isOnKeptSide(node);
+    if ((isOnKeptSide || known.isEmpty()) && seenVersion != cluster.version()) {
       seenVersion = cluster.version();
       goneOrNew();
     }
     for (Known one : known) {
-      boolean isSilent = inMajority ? one.member.isUnreachable() : isSilent(one);
+      boolean isSilent = isOnKeptSide ? one.member.isUnreachable() : isSilent(one);
       if (isSilent != one.isUnreachable) {
         one.isUnreachable = isSilent;
         listener.accept(
             isSilent
                 ? new MembershipEvent.NodeUnreachable(one.member.node.id)
                 : new MembershipEvent.NodeReachable(one.member.node.id));
+      }
+      if (isOnKeptSide && one.member.isLeaving && !one.isLeaving) {
+        one.isLeaving = true;
+        listener.accept(new MembershipEvent.NodeLeaving(one.member.node.id));
       }
     }
     if (!lost.isEmpty()) {
@@ -94,7 +102,7 @@ final class ClusterView {
     for (Member member : List.copyOf(cluster.members())) {
       if (known.stream().noneMatch(one -> one.member == member)) {
         known.add(new Known(member));
-        if (member.node.role == Node.Role.HOST) {
+        if (member.node.role.isHost()) {
           List.copyOf(lost.keySet()).forEach(this::removeIfStopped);
           ProcAddress agent = new ProcAddress(member.node.id.address() + "/system/mesh-host");
           String version = "0." + mesh.hosts.get(member.node.id.uid()).services.version + ".0";
@@ -112,14 +120,25 @@ final class ClusterView {
     }
   }
 
+  /**
+   * Returns whether a node is a member in this view, or a removed host that may still run ranks.
+   */
+  boolean contains(Node other) {
+    return lost.containsKey(other) || known.stream().anyMatch(one -> one.member.node == other);
+  }
+
   private void removeIfStopped(Node removed) {
-    if (removed.role != Node.Role.HOST
+    long afterExpiry = mesh.clock.now() - lost.get(removed) - mesh.cluster.leaseMillis() * 11 / 10;
+    if (!removed.role.isHost()
         || !removed.isAlive() && removed.isExitVisible
-        || mesh.clock.now() - lost.get(removed) >= Times.LEASE_EXPIRY) {
+        || afterExpiry >= (mesh.isEmbedded ? Times.MARGIN : 0)) {
       lost.remove(removed);
       listener.accept(new MembershipEvent.NodeRemoved(removed.id));
     } else {
       mesh.disturbed();
+      if (afterExpiry >= 0 && withoutLocalProcs.add(removed)) {
+        listener.accept(new MembershipEvent.LocalProcsLost(removed.id));
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** Causes random faults, and repairs all of them at the end. */
 final class Faults {
@@ -39,7 +40,7 @@ final class Faults {
     } else if (dice < 32) {
       killAHost();
     } else if (dice < 46) {
-      anyOf(Node.Role.CONTROL_PLANE).forEach(this::kill);
+      anyOf(Node.Role::isControlPlane).forEach(this::kill);
     } else if (dice < 54) {
       move();
     } else if (dice < 60) {
@@ -69,7 +70,7 @@ final class Faults {
 
   /** The control plane often moves just when it has learned of the loss. */
   private void killAHost() {
-    anyOf(Node.Role.HOST).forEach(this::kill);
+    anyOf(Node.Role::isHost).forEach(this::kill);
     if (clock.chance(0.4)) {
       happenSoon();
     }
@@ -99,7 +100,7 @@ final class Faults {
 
   /** Takes the sole control-plane node away for longer than any timeout of the control plane. */
   private void longOutage() {
-    Node node = anyOf(Node.Role.CONTROL_PLANE).get(0);
+    Node node = anyOf(Node.Role::isControlPlane).get(0);
     if (node.isAlive() && restarting.add(node)) {
       mesh.seen.add("long outage");
       kill(node);
@@ -144,6 +145,12 @@ final class Faults {
     }
   }
 
+  /** Keeps a node from starting again after its end. Returns false if it is retired already. */
+  boolean retire(Node node) {
+    node.atEnd(() -> clock.in(0, () -> mesh.nodes().remove(node)));
+    return restarting.add(node);
+  }
+
   private void killAProc() {
     List<SimulatedProc> procs = mesh.runningProcs();
     if (!procs.isEmpty()) {
@@ -170,7 +177,7 @@ final class Faults {
     pause(clock.any(nodes));
   }
 
-  private void pause(Node node) {
+  void pause(Node node) {
     if (!node.isRunning()) {
       return;
     }
@@ -268,9 +275,9 @@ final class Faults {
     return mesh.nodes().stream().map(node -> node.place).toList();
   }
 
-  private List<Node> anyOf(Node.Role role) {
-    List<Node> all = mesh.nodes().stream().filter(node -> node.role == role).toList();
-    return List.of(clock.any(all));
+  private List<Node> anyOf(Predicate<Node.Role> hasRole) {
+    List<Node> all = mesh.nodes().stream().filter(node -> hasRole.test(node.role)).toList();
+    return all.isEmpty() ? all : List.of(clock.any(all));
   }
 
   /** Makes each control-plane node leave and return, one after another. */
@@ -278,7 +285,7 @@ final class Faults {
     clock.say("FAULT: rolling restart");
     long at = 0;
     for (Node node : mesh.nodes()) {
-      if (node.role == Node.Role.CONTROL_PLANE) {
+      if (node.role.isControlPlane()) {
         clock.in(at, () -> leave(node));
         at += clock.between(3_000, 15_000);
       }
@@ -286,10 +293,13 @@ final class Faults {
   }
 
   private void leave(Node node) {
-    if (node.isRunning() && mesh.cluster.isInMajority(node) && !isOver) {
+    if (node.isRunning() && mesh.cluster.isOnKeptSide(node) && !isOver) {
       clock.say("%s leaves", node);
-      mesh.singleton.leaves(node);
-      mesh.leavesForGood(node);
+      if (node.role.isHost()) {
+        mesh.hosts.get(node.id.uid()).services.leave();
+      } else {
+        mesh.leavesForGood(node);
+      }
     }
   }
 }

@@ -3,6 +3,7 @@ package io.rankmesh.internal.controlplane.simulation;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.protocol.host.HostStopResult;
+import io.rankmesh.topology.ProcId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -32,7 +33,7 @@ final class HostStop {
     return awaited.isEmpty();
   }
 
-  void reply(String node) {
-    reply.accept(HostStopResult.of(node, ends));
+  void reply(String node, List<ProcId> stuck) {
+    reply.accept(HostStopResult.of(node, ends, stuck));
   }
 }

@@ -15,40 +15,43 @@ import java.util.function.Consumer;
  * The records stored by a majority of the control-plane nodes. A request has no effect on other
  * nodes until its sender reaches a majority. That can also be after the sender has ended.
  */
-final class MajorityStore {
+final class MajorityStore implements Store {
   private static final long RETRY = 500;
 
   private final Mesh mesh;
   private final VirtualClock clock;
-  private final Cluster cluster;
+  private final StandaloneCluster cluster;
   private final Replicas replicas;
   private final Map<WorldId, WorldRecord> saved = new TreeMap<>();
   private Epoch epoch = new Epoch(0);
   private long fullUntil;
 
-  MajorityStore(Mesh mesh) {
+  MajorityStore(Mesh mesh, StandaloneCluster cluster) {
     this.mesh = mesh;
     this.clock = mesh.clock;
-    this.cluster = mesh.cluster;
+    this.cluster = cluster;
     this.replicas = new Replicas(clock, cluster::reachedVoters);
   }
 
   /** Fills the disks of a majority, so that all writes wait for this time. */
-  void isFullFor(long millis) {
+  @Override
+  public void isFullFor(long millis) {
     fullUntil = clock.now() + millis;
   }
 
-  boolean isFull() {
+  @Override
+  public boolean isFull() {
     return clock.now() < fullUntil;
   }
 
   /** A control-plane node starts with what its disk has kept. */
-  void starts(Node node) {
+  @Override
+  public void starts(Node node) {
     replicas.starts(node);
   }
 
-  /** Starts an epoch and returns it with all records. */
-  void takeOver(Node node, BiConsumer<Epoch, List<WorldRecord>> then) {
+  @Override
+  public void takeOver(Node node, BiConsumer<Epoch, List<WorldRecord>> then) {
     whenMajority(node, () -> mayTakeOver(node), () -> begin(node, then));
   }
 
@@ -57,7 +60,7 @@ final class MajorityStore {
    * it would end the control plane that has replaced it.
    */
   private boolean mayTakeOver(Node node) {
-    return cluster.reachesMajority(node) && !cluster.isQuarantined(node);
+    return cluster.reachesQuorum(node) && !cluster.isQuarantined(node);
   }
 
   private void begin(Node node, BiConsumer<Epoch, List<WorldRecord>> then) {
@@ -82,9 +85,10 @@ final class MajorityStore {
 
   /**
    * Saves the records one by one in any order, so a control plane that ends may have saved only
-   * some. Returns true, or false if a newer control plane has taken over.
+   * some.
    */
-  void save(Node node, Epoch by, List<WorldRecord> records, Consumer<Boolean> then) {
+  @Override
+  public void save(Node node, Epoch by, List<WorldRecord> records, Consumer<Boolean> then) {
     saveEach(node, by, new ArrayList<>(records), then);
   }
 
@@ -102,7 +106,7 @@ final class MajorityStore {
     StoredRecords version = replicas.change(node, by, List.of(record));
     whenMajority(
         node,
-        () -> cluster.reachesMajority(node),
+        () -> cluster.reachesQuorum(node),
         () -> {
           boolean mayWrite = by.equals(epoch);
           if (mayWrite) {
@@ -123,7 +127,8 @@ final class MajorityStore {
     }
   }
 
-  boolean isNewest(Epoch some) {
+  @Override
+  public boolean isNewest(Epoch some) {
     return some.equals(epoch);
   }
 

@@ -4,6 +4,9 @@ package io.rankmesh.internal.controlplane.simulation;
 final class Member {
   final Node node;
 
+  /** Whether it has asked to leave the cluster. */
+  boolean isLeaving;
+
   private final long detection;
   private final long removal;
   private long silentSince = -1;
@@ -42,6 +45,6 @@ final class Member {
   }
 
   boolean isVoter() {
-    return node.role == Node.Role.CONTROL_PLANE;
+    return node.role.isControlPlane();
   }
 }

@@ -17,11 +17,16 @@ final class Mesh {
   /** The machine of the users, which has no faults. */
   static final String CLIENT = "client";
 
+  /** Stands for a mesh in an application's cluster, with any number of control-plane nodes. */
+  static final int EMBEDDED = 0;
+
+  final boolean isEmbedded;
+
   final Instant start = Instant.parse("2026-11-21T12:00:00Z");
   final VirtualClock clock;
   final Network network;
   final Cluster cluster;
-  final MajorityStore store;
+  final Store store;
   final Singleton singleton;
   final Steps steps = new Steps();
   final Application application = new Application(this);
@@ -43,12 +48,22 @@ final class Mesh {
 
   private boolean isShuttingDown;
 
+  /**
+   * @param controlPlaneNodes the number of these in a standalone mesh, or {@link #EMBEDDED}
+   */
   Mesh(long seed, int controlPlaneNodes) {
     this.clock = new VirtualClock(seed);
     this.network = new Network(clock);
-    this.cluster = new Cluster(clock, network, controlPlaneNodes);
     this.checker = new Checker(this);
-    this.store = new MajorityStore(this);
+    this.isEmbedded = controlPlaneNodes == EMBEDDED;
+    if (isEmbedded) {
+      this.cluster = new EmbeddedCluster(this);
+      this.store = new MemberStore(this);
+    } else {
+      StandaloneCluster standalone = new StandaloneCluster(clock, network, controlPlaneNodes);
+      this.cluster = standalone;
+      this.store = new MajorityStore(this, standalone);
+    }
     this.singleton = new Singleton(clock, cluster, store, this::newPlane);
     this.faultLevel = FaultLevel.any(clock);
     this.hostCount = (int) clock.between(3, 6);
@@ -124,11 +139,12 @@ final class Mesh {
     node.isExitVisible = clock.chance(0.3);
     nodes.removeIf(old -> old.place.equals(name));
     nodes.add(node);
-    if (role == Node.Role.HOST) {
+    if (role.isHost()) {
       SimulatedHost host = new SimulatedHost(this, node);
       hosts.put(node.id.uid(), host);
       liveHosts.add(host);
-    } else {
+    }
+    if (role.isControlPlane()) {
       store.starts(node);
     }
     clock.say("%s starts", node);
@@ -149,11 +165,16 @@ final class Mesh {
     return isShuttingDown;
   }
 
-  /** The process of the node has ended on request. */
+  /** The node leaves the cluster in order, hands over any control plane, and exits. */
   void leavesForGood(Node node) {
-    node.isExitVisible = true;
-    cluster.remove(node);
-    node.end();
+    cluster.leave(
+        node,
+        () -> {
+          singleton.leaves(node);
+          node.isExitVisible = true;
+          cluster.remove(node);
+          node.end();
+        });
   }
 
   /** The control plane has ended. Its node leaves, and the next one starts and ends likewise. */
@@ -161,7 +182,6 @@ final class Mesh {
     clock.say("%s: everything is stopped", plane);
     isShuttingDown = true;
     checker.worlds.systemHasEnded();
-    singleton.leaves(plane.node);
     leavesForGood(plane.node);
   }
 

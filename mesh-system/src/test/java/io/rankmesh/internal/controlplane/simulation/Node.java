@@ -12,7 +12,17 @@ final class Node {
   enum Role {
     CONTROL_PLANE,
     HOST,
-    PROC
+    /** The usual node of an application, which is a host and a control-plane node. */
+    BOTH,
+    PROC;
+
+    boolean isHost() {
+      return this == HOST || this == BOTH;
+    }
+
+    boolean isControlPlane() {
+      return this == CONTROL_PLANE || this == BOTH;
+    }
   }
 
   final ClusterNode id;

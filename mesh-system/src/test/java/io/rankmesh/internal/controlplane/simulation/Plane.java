@@ -2,11 +2,15 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.MembershipEvent;
+import io.rankmesh.internal.controlplane.Reports;
 import io.rankmesh.internal.controlplane.core.DurableCommits;
 import io.rankmesh.internal.controlplane.core.Worlds;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.protocol.Change;
 import io.rankmesh.internal.protocol.Change.Generation;
 import io.rankmesh.internal.protocol.Change.Progress;
@@ -15,6 +19,7 @@ import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.protocol.WorldUpdate;
 import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.StopScope;
@@ -27,6 +32,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -38,7 +44,6 @@ final class Plane {
   private final ClusterView view;
   private final PlaneEffects effects;
   private final AnnounceRequests announceRequests;
-  private final SwitchChecker switches;
   private final List<Runnable> stash = new ArrayList<>();
   private final List<Runnable> early = new ArrayList<>();
   private Worlds worlds;
@@ -54,7 +59,6 @@ final class Plane {
     this.skew = skew;
     this.view = new ClusterView(mesh, node, this::onMember);
     this.effects = new PlaneEffects(mesh, this);
-    this.switches = new SwitchChecker(mesh, this);
     this.announceRequests = new AnnounceRequests(mesh, this);
   }
 
@@ -76,9 +80,10 @@ final class Plane {
     if (isNewest()) {
       mesh.checker.worlds.loaded(snapshot());
     }
-    view.begin(worlds.hosts().nodes());
+    Set<ClusterNode> stored = worlds.hosts().nodes();
     stash.forEach(Runnable::run);
     stash.clear();
+    view.begin(stored);
   }
 
   private void takeoverTimedOut() {
@@ -112,7 +117,6 @@ final class Plane {
           } else {
             mesh.clock.say("%s: superseded", this);
             mesh.seen.add("superseded");
-            mesh.singleton.leaves(node);
             mesh.leavesForGood(node);
           }
         });
@@ -133,6 +137,20 @@ final class Plane {
 
   Worlds worlds() {
     return worlds;
+  }
+
+  MeshState state() {
+    return worlds.hosts().state();
+  }
+
+  /** Returns whether this control plane has not heard yet that a node is gone for good. */
+  boolean sees(Node other) {
+    return view.contains(other);
+  }
+
+  /** Returns the causes that the subscribers of a world have been sent. */
+  List<WorldCause> publishedCauses(WorldId world) {
+    return effects.publishedCauses(world);
   }
 
   List<WorldSnapshot> snapshot() {
@@ -188,9 +206,6 @@ final class Plane {
 
   void commit(Runnable reply) {
     commits.submit(reply, now());
-    if (mesh.hasServices()) {
-      switches.review();
-    }
     if (isNewest() && worlds.hasTakenOver() && !mesh.checker.changes.open().isEmpty()) {
       mesh.checker.changes.review(this).ifPresent(whenStored -> commits.submit(whenStored, now()));
     }
@@ -209,28 +224,13 @@ final class Plane {
 
   private void onMember(MembershipEvent event) {
     mesh.clock.say("%s: %s", this, event);
-    if (event instanceof MembershipEvent.HostUp up) {
-      worlds.hosts().expect(up.node());
-      if (mesh.hasServices()) {
-        worlds.services().expect(up.node());
-        worlds.services().moves().postpone();
-        worlds.hosts().hasVersion(up.node(), up.version());
-        commit();
-      }
-      announceRequests.poll(up.node());
-    } else if (event instanceof MembershipEvent.Members members) {
-      worlds.hosts().present(members.nodes(), now());
-      commit();
-    } else if (event instanceof MembershipEvent.NodeUnreachable unreachable) {
-      worlds.hosts().unreachable(unreachable.node(), now());
-      commit();
-    } else if (event instanceof MembershipEvent.NodeReachable reachable) {
-      worlds.hosts().reachable(reachable.node(), now());
-      commit();
-    } else if (event instanceof MembershipEvent.NodeRemoved removed) {
+    if (event instanceof MembershipEvent.NodeRemoved removed) {
       announceRequests.forget(removed.node());
-      worlds.hosts().removed(removed.node(), now());
-      commit();
+    }
+    Reports.apply(event, worlds, now());
+    commit();
+    if (event instanceof MembershipEvent.HostUp up) {
+      announceRequests.poll(up.node());
     }
   }
 
@@ -239,7 +239,6 @@ final class Plane {
     if (announceRequests.hasAnswered(host.incarnation().nodeUid())) {
       worlds.hosts().reported(host, announcement.procs(), now());
       worlds.services().announced(announcement);
-      switches.heard(announcement);
       commit();
     }
   }
@@ -248,9 +247,14 @@ final class Plane {
   boolean onAboutToLeave(SimulatedHost host) {
     boolean isReleased = worlds.hosts().aboutToLeave(host.node.id);
     if (isReleased) {
-      switches.released(host);
+      mesh.checker.switches.released(this, host);
     }
     return isReleased;
+  }
+
+  void onDeadline(Effect.StartDeadline start) {
+    commits.expired(start, now());
+    commit();
   }
 
   void onJoin(JoinRequest request, Consumer<JoinReply> replyTo) {
@@ -294,7 +298,7 @@ final class Plane {
     List<WorldSnapshot> before = snapshot();
     ChangeReply reply = worlds.apply(id, change, now());
     if (mesh.hasServices() && reply instanceof ChangeReply.Accepted) {
-      switches.accepted(change);
+      mesh.checker.switches.accepted(this, change);
     }
     Runnable sent =
         isNewest() && !mesh.hasServices()

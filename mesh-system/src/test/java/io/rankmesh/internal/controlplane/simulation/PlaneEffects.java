@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.cache.WorldCache;
@@ -9,6 +10,7 @@ import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.protocol.FindPortReply;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.WorldUpdate;
+import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -67,6 +69,7 @@ final class PlaneEffects {
     if (effect instanceof Effect.SpawnProcs spawn) {
       spawn(spawn);
     } else if (effect instanceof Effect.TerminateProcs end) {
+      mesh.checker.switches.sending(plane, hostOf(end.host()), end.procs());
       ask(
           end.host(),
           (host, reply) -> host.terminateProcs(plane, end, reply),
@@ -99,11 +102,12 @@ final class PlaneEffects {
       askToStop(stop);
     } else if (effect instanceof Effect.PlanServices plan) {
       SimulatedHost host = hostOf(plan.host());
-      mesh.network.send(plane.node, host.node, () -> host.follow(plane, plan));
+      long sentAt = mesh.clock.now();
+      mesh.network.send(plane.node, host.node, () -> host.follow(plane, plan, sentAt));
     } else if (effect instanceof Effect.StartDeadline start) {
       Object timer = new Object();
       timers.put(start.deadline(), timer);
-      plane.node.later(start.after().toMillis(), () -> over(start.deadline(), timer));
+      plane.node.later(start.after().toMillis(), () -> over(start, timer));
     } else if (effect instanceof Effect.CancelDeadline cancel) {
       timers.remove(cancel.deadline());
     } else if (effect instanceof Effect.Reply reply) {
@@ -137,9 +141,16 @@ final class PlaneEffects {
                     world.ref(), world.procs(), world.pending(), Optional.of(world))));
   }
 
-  private void over(Deadline deadline, Object timer) {
-    if (timers.remove(deadline, timer)) {
-      plane.on((worlds, now) -> worlds.deadlineExpired(deadline, now));
+  List<WorldCause> publishedCauses(WorldId id) {
+    return published.worlds().stream()
+        .filter(world -> world.id().equals(id))
+        .flatMap(world -> world.summary().problems().others().stream())
+        .toList();
+  }
+
+  private void over(Effect.StartDeadline start, Object timer) {
+    if (timers.remove(start.deadline(), timer)) {
+      plane.onDeadline(start);
     }
   }
 

@@ -3,17 +3,21 @@ package io.rankmesh.internal.controlplane.simulation;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.protocol.ServiceLayout;
+import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
  * One random history of services: nodes join, leave and are updated, while loads fail and faults
- * occur. At the end, all ranks must serve, evenly spread over hosts that are ready.
+ * occur. Even seeds have an embedded mesh, and odd ones a standalone mesh. {@link ProcessChecker},
+ * {@link SwitchChecker} and {@link ServiceChecker} check each step. At the end, all ranks must
+ * serve, evenly spread over hosts that are ready.
  */
-final class ServiceSimulation {
+final class ServiceSimulation implements Seeds.History {
   /** Longer than any timeout or backoff. */
   private static final long QUIET = 80_000;
 
@@ -23,7 +27,7 @@ final class ServiceSimulation {
       List.of(
           "part=1", "part=3", "part=7", "host=3,slot=2", "shard=3,replica=2", "replica=3,shard=2");
 
-  final Mesh mesh;
+  private final Mesh mesh;
   private final VirtualClock clock;
   private final Application application;
   private final Faults faults;
@@ -32,7 +36,7 @@ final class ServiceSimulation {
   private int hostCount;
 
   ServiceSimulation(long seed) {
-    int controlPlaneNodes = seed % 3 == 0 ? 1 : 3;
+    int controlPlaneNodes = List.of(Mesh.EMBEDDED, 1, Mesh.EMBEDDED, 3).get(Math.floorMod(seed, 4));
     this.mesh = new Mesh(seed, controlPlaneNodes);
     this.clock = mesh.clock;
     this.application = mesh.application;
@@ -48,6 +52,7 @@ final class ServiceSimulation {
     }
     application.healsAt = clock.between(60_000, 200_000);
     application.flakiness = clock.any(List.of(0.0, 0.05, 0.2));
+    application.stickiness = clock.any(List.of(0.0, 0.0, 0.1));
     application.brokenVersion = clock.chance(0.4) ? 2 : -1;
     application.corruptRank = clock.chance(0.15) ? 1 : -1;
     if (clock.chance(0.3)) {
@@ -56,17 +61,24 @@ final class ServiceSimulation {
     for (int i = 0; i < controlPlaneNodes; i++) {
       mesh.startNode("cp" + i, Node.Role.CONTROL_PLANE);
     }
-    for (int i = 2; i < mesh.hostCount; i++) {
+    for (int i = mesh.isEmbedded ? 0 : 2; i < mesh.hostCount; i++) {
       clock.in(clock.between(0, 3_000), this::join);
     }
   }
 
-  /** Runs to the end. Fails at the first violation. */
-  void run() {
+  @Override
+  public Mesh mesh() {
+    return mesh;
+  }
+
+  @Override
+  public void run() {
     subscriber.start();
     sometimes(2, this::join);
-    sometimes(3, () -> leave(clock.any(hosts())));
+    sometimes(3, this::leaveAny);
     sometimes(2, this::update);
+    sometimes(1, this::stopAService);
+    sometimes(1, this::loseControlPlaneBeforeALeave);
     sometimes(8, operator::operate);
     sometimes(3, faults::happen);
     sometimes(3, this::interruptAMove);
@@ -87,7 +99,16 @@ final class ServiceSimulation {
   }
 
   private void join() {
-    mesh.startNode("host" + hostCount++, Node.Role.HOST);
+    boolean hasBothRoles = mesh.isEmbedded && (hostCount == 0 || clock.chance(0.8));
+    join(hasBothRoles ? Node.Role.BOTH : Node.Role.HOST);
+  }
+
+  private void join(Node.Role role) {
+    mesh.startNode("host" + hostCount++, role);
+  }
+
+  private void leaveAny() {
+    leave(clock.any(hosts()));
   }
 
   /** The node soon starts again, with the newest version. */
@@ -95,25 +116,59 @@ final class ServiceSimulation {
     host.node.run(host.services::leave);
   }
 
+  /** Restarts each host in place, or starts a successor before each one leaves for good. */
   private void update() {
     application.version++;
+    boolean isInPlace = clock.chance(0.5);
     long at = 0;
     for (SimulatedHost host : hosts()) {
-      clock.in(at, () -> leave(host));
+      clock.in(at, () -> replace(host, isInPlace));
       at += clock.between(1_000, 40_000);
     }
   }
 
-  /** Waits for a move with a preparation, and kills one of the nodes that take part in it. */
+  private void replace(SimulatedHost old, boolean isInPlace) {
+    if (isInPlace) {
+      leave(old);
+    } else if (old.node.isAlive() && faults.retire(old.node)) {
+      join(old.node.role);
+      clock.in(clock.between(1_000, 30_000), () -> leave(old));
+    }
+  }
+
+  /** The hosts create the service again. */
+  private void stopAService() {
+    WorldId service = clock.any(application.services).id();
+    mesh.request(
+        plane ->
+            plane
+                .snapshot(service)
+                .ifPresent(
+                    world -> {
+                      mesh.seen.add("service stopped");
+                      StopScope scope = new StopScope.Worlds(List.of(world.ref()));
+                      plane.onStop(scope, Duration.ofSeconds(2), false, () -> {});
+                    }));
+  }
+
+  /** The report of the leave may reach the next control plane only after the node is gone. */
+  private void loseControlPlaneBeforeALeave() {
+    mesh.singleton.current().ifPresent(plane -> faults.kill(plane.node));
+    clock.in(clock.between(0, Times.SILENCE_TO_REMOVAL + Times.MARGIN), this::leaveAny);
+  }
+
+  /**
+   * Waits for a move with a preparation, and kills or pauses one of the nodes that take part in it.
+   */
   private void interruptAMove() {
     for (SimulatedHost target : hosts()) {
       for (SimulatedProc old : mesh.runningProcs()) {
         if (target.node.isAlive() && target.services.unused().contains(old.id())) {
           switch ((int) clock.between(0, 2)) {
-            case 0 -> kill("target", target.node);
-            case 1 -> kill("source", old.host.node);
+            case 0 -> lose("target", target.node);
+            case 1 -> lose("source", old.host.node);
             default ->
-                mesh.singleton.current().ifPresent(plane -> kill("control plane", plane.node));
+                mesh.singleton.current().ifPresent(plane -> lose("control plane", plane.node));
           }
           return;
         }
@@ -124,9 +179,14 @@ final class ServiceSimulation {
     }
   }
 
-  private void kill(String part, Node node) {
+  private void lose(String part, Node node) {
     mesh.seen.add(part + " vanishes");
-    faults.kill(node);
+    Runnable fault = clock.chance(0.7) ? () -> faults.kill(node) : () -> faults.pause(node);
+    if (clock.chance(0.5)) {
+      mesh.steps.after(clock.between(0, 30), fault);
+    } else {
+      clock.in(clock.between(0, 8_000), fault);
+    }
   }
 
   private void checkFinalState() {

@@ -2,57 +2,51 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Checks the moves of services under random faults. {@code -Dmesh.simulation.seed=7} runs only that
- * history, and shows its complete log if it fails.
- */
+/** Checks the promises of services under random faults. See {@link Seeds}. */
 class ServiceSimulationTest {
-  private static final int SCHEDULES = 10;
-  private static final Long SEED = Long.getLong("mesh.simulation.seed");
 
   @Test
-  @DisplayName(
-      "SA-32: a member serves until its rank is prepared, and services settle after faults")
+  @DisplayName("SA-26, SA-32, SA-35, SA-36: services keep their promises at each step, and settle")
   void servicesMoveAndSettle() {
-    if (SEED != null) {
-      runSeeds(SEED, 1);
-      return;
-    }
-    assertThat(runSeeds(0, SCHEDULES))
-        .contains("prepared switch", "replica switch", "preparation failed");
+    Seeds.run(Seeds.selectedOr(LongStream.range(0, 40)), ServiceSimulation::new);
+  }
+
+  /**
+   * A change of the model changes the history of a seed, so each fault also has a test of its own.
+   */
+  @ParameterizedTest
+  @ValueSource(longs = {91_700_254})
+  void aSeedThatHasOnceFailedPasses(long seed) {
+    Seeds.run(LongStream.of(seed), ServiceSimulation::new);
+  }
+
+  @Test
+  @Tag("faults")
+  @DisplayName(
+      "SA-26, SA-32, SA-35, SA-36: the same holds in further histories, which include every event")
+  void servicesMoveAndSettleInFurtherHistories() {
+    assertThat(Seeds.run(LongStream.range(40, 500), ServiceSimulation::new))
+        .contains("prepared switch", "replica switch", "preparation failed")
+        .contains("load hangs", "preparation discarded", "member failed", "member stuck")
+        .contains("target vanishes", "source vanishes", "control plane vanishes")
+        .contains("LEAVING with consent", "LEAVING after a timeout", "GONE after a timeout")
+        .contains("Restart accepted", "Move accepted", "Drain accepted", "takeover timed out")
+        .contains("service stopped", "write waits for a member", "KEEP_MAJORITY downs all")
+        .contains("KEEP_MAJORITY keeps a side", "KEEP_OLDEST keeps a side")
+        .contains("LEASE_MAJORITY keeps a side");
   }
 
   @Test
   @Tag("nightly")
-  @DisplayName("SA-32: the same holds in many histories, which include the rare events")
-  void servicesMoveAndSettleInManyHistories() {
-    assertThat(runSeeds(SCHEDULES, 300))
-        .contains("load hangs", "preparation discarded", "member failed")
-        .contains("target vanishes", "source vanishes", "control plane vanishes")
-        .contains("LEAVING with consent", "LEAVING after a timeout", "GONE after a timeout")
-        .contains("Restart accepted", "Move accepted", "Drain accepted", "takeover timed out");
-  }
-
-  /** Returns the kinds of events that have occurred. */
-  private static Set<String> runSeeds(long first, int count) {
-    Set<String> seen = new TreeSet<>();
-    for (long seed = first; seed < first + count; seed++) {
-      ServiceSimulation simulation = new ServiceSimulation(seed);
-      try {
-        simulation.run();
-      } catch (AssertionError | RuntimeException e) {
-        List<String> log = simulation.mesh.clock.trace(SEED == null ? 60 : Integer.MAX_VALUE);
-        throw new AssertionError("seed " + seed + ": " + e + "\n" + String.join("\n", log), e);
-      }
-      seen.addAll(simulation.mesh.seen);
-    }
-    return seen;
+  @DisplayName("SA-26, SA-32, SA-35, SA-36: the same holds for new seeds")
+  void servicesMoveAndSettleInNewHistories() {
+    Seeds.run(Seeds.fresh(10_000), ServiceSimulation::new);
   }
 }

@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The agent of a host. Starts each start of a proc once, and reports its exit. */
 final class SimulatedHost {
@@ -35,6 +36,9 @@ final class SimulatedHost {
 
   /** Starts that wait for the exit of an older one, or for the lease. */
   private final Map<ProcId, Launch> waiting = new TreeMap<>();
+
+  /** The members of services that ignore an interrupt, for which this host no longer waits. */
+  private final List<SimulatedProc> abandoned = new ArrayList<>();
 
   private final Map<ProcId, Long> newest = new HashMap<>();
   private final Map<ProcIncarnation, ProcExit> exits = new HashMap<>();
@@ -65,16 +69,23 @@ final class SimulatedHost {
 
   /** Returns the procs whose processes are alive. */
   List<SimulatedProc> procs() {
-    return children.values().stream().filter(SimulatedProc::isAlive).toList();
+    return mayBeRunning().filter(SimulatedProc::isAlive).toList();
+  }
+
+  private Stream<SimulatedProc> mayBeRunning() {
+    return Stream.concat(children.values().stream(), abandoned.stream());
   }
 
   void announce(Plane plane) {
     if (!isOld(plane)) {
       List<ProcIncarnations> procs =
-          ProcIncarnations.of(children.values().stream().map(child -> child.start).toList());
+          ProcIncarnations.of(mayBeRunning().map(child -> child.start).toList());
       var announcement =
           new HostMessage.Announcement(id, procs, Optional.empty(), services.report(), false);
       lastPoll = Optional.of(plane);
+      if (mesh.hasServices()) {
+        mesh.checker.switches.noteAvailable(this);
+      }
       mesh.network.send(node, plane.node, () -> plane.onHost(announcement));
     }
   }
@@ -83,9 +94,9 @@ final class SimulatedHost {
     lastPoll.ifPresent(this::announce);
   }
 
-  void follow(Plane plane, Effect.PlanServices plan) {
+  void follow(Plane plane, Effect.PlanServices plan, long sentAt) {
     if (!isOld(plane)) {
-      services.follow(plan);
+      services.follow(plane.epoch(), plan, sentAt);
     }
   }
 
@@ -102,9 +113,13 @@ final class SimulatedHost {
           .filter(child -> child.spawn.isLeased())
           .forEach(child -> child.kill(new Outcome.LeaseExpired()));
     }
+    if (node.wasRemoved() && !hasLease()) {
+      // A stuck member has outlasted the lease. The promise ends with the loss of its node.
+      procs().stream().filter(child -> child.spawn.isLeased()).forEach(SimulatedProc::kill);
+    }
     if (node.isRunning()) {
       if (mesh.cluster.grantsLease(node, hasLease())) {
-        leaseUntil = mesh.clock.now() + Times.HOST_LEASE;
+        leaseUntil = mesh.clock.now() + mesh.cluster.leaseMillis();
       }
       if (!waiting.isEmpty()) {
         beginIfPossible(List.copyOf(waiting.keySet()));
@@ -226,9 +241,23 @@ final class SimulatedHost {
 
   // Exits
 
+  /** Stops waiting for a stuck member. Its exit is reported only when its handler has returned. */
+  void abandon(SimulatedProc proc, ProcExit exit) {
+    if (proc.isAlive() && children.remove(proc.id(), proc)) {
+      mesh.clock.say("%s is stuck", proc);
+      mesh.seen.add("member stuck");
+      abandoned.add(proc);
+      services.stuck(proc);
+      stops.forEach(stop -> stop.ended(proc, exit));
+      finishStops();
+      beginIfPossible(List.of(proc.id()));
+    }
+  }
+
   void processEnded(List<SimulatedProc> procs, ProcExit exit) {
     for (SimulatedProc child : procs) {
       children.remove(child.id(), child);
+      abandoned.remove(child);
       services.ended(child);
       exits.put(child.start, exit);
       stops.forEach(stop -> stop.ended(child, exit));
@@ -256,7 +285,9 @@ final class SimulatedHost {
 
     void send() {
       if (!isAcknowledged) {
-        toPlane(this::arrive);
+        if (abandoned.stream().noneMatch(proc -> starts.contains(proc.start))) {
+          toPlane(this::arrive);
+        }
         node.later(Times.RETRY, this::send);
       }
     }
@@ -323,7 +354,7 @@ final class SimulatedHost {
     for (HostStop stop : List.copyOf(stops)) {
       if (stop.isComplete()) {
         stops.remove(stop);
-        stop.reply(id.node());
+        stop.reply(id.node(), abandoned.stream().map(SimulatedProc::id).toList());
       }
     }
     if (isShuttingDown && stops.isEmpty()) {

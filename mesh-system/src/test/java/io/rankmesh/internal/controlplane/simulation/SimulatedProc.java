@@ -42,6 +42,7 @@ final class SimulatedProc {
   private boolean hasCompleted;
   private boolean isUp;
   private long stoppedAt = Long.MAX_VALUE;
+  private long stuckUntil;
   private long knownEpoch;
   private long silentMillis;
   private int asking;
@@ -307,7 +308,19 @@ final class SimulatedProc {
       mesh.clock.say("%s begins to stop: %s", this, by);
       mesh.checker.processes.toldToStop(this, by);
       stoppedAt = mesh.clock.now();
+      stuckUntil = mesh.application.stuckUntil();
+      if (isStuck()) {
+        node.later(stuckUntil - stoppedAt, this::kill);
+      }
     }
+  }
+
+  /**
+   * Returns whether it is a member in a handler that ignores interrupts. Only its node's loss ends
+   * it.
+   */
+  private boolean isStuck() {
+    return mesh.clock.now() < stuckUntil && node.isAlive() && !node.wasRemoved();
   }
 
   /** The process exits on its own, unless it is being stopped. */
@@ -327,7 +340,11 @@ final class SimulatedProc {
   }
 
   private void end(Outcome outcome, boolean isOnItsOwn) {
-    if (isAlive()) {
+    if (isStuck()) {
+      if (outcome instanceof Outcome.Signaled) {
+        node.run(() -> host.abandon(this, new ProcExit(outcome, List.of())));
+      }
+    } else if (isAlive()) {
       for (SimulatedProc proc : sharing) {
         proc.exitedAt = mesh.clock.now();
         mesh.clock.say("%s has ended: it %s", proc, outcome);

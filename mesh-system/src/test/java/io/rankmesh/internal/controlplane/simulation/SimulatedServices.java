@@ -3,6 +3,8 @@ package io.rankmesh.internal.controlplane.simulation;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.ServiceReport;
 import io.rankmesh.internal.protocol.ServiceReport.FailedStarts;
+import io.rankmesh.internal.protocol.ServiceReport.PlanId;
+import io.rankmesh.protocol.Epoch;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -14,11 +16,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The services of one host: prepares ranks, starts members, reports both, and leaves in order. */
 final class SimulatedServices {
   private static final long REPORT_DELAY = 20;
   private static final long START_RETRY = 3_000;
+  private static final long SETTLING = 3_000;
   private static final long BACKOFF = 60_000;
   private static final long LEAVE_TIMEOUT = 30_000;
   private static final long SHUTDOWN_MOST = 15_000;
@@ -28,6 +32,7 @@ final class SimulatedServices {
   private final SimulatedHost host;
   private final Map<WorldId, Service> services = new TreeMap<>();
   private Phase phase = Phase.UP;
+  private PlanId followed = PlanId.NONE;
   private boolean isReportDue;
 
   private enum Phase {
@@ -40,12 +45,19 @@ final class SimulatedServices {
   private enum State {
     LOADING,
     LOADED,
-    FAILING
+    FAILING,
+    STUCK
   }
 
   /** A preparation, or the start of a member. */
   private static final class Load {
     State state = State.LOADING;
+
+    /** When it last became {@link State#LOADED}. */
+    long loadedAt;
+
+    /** When the rank's member on another host was stopped, because this value was prepared. */
+    long reliedOnAt = -1;
   }
 
   SimulatedServices(Mesh mesh, SimulatedHost host) {
@@ -55,8 +67,13 @@ final class SimulatedServices {
     mesh.application.services.forEach(spec -> services.put(spec.id(), new Service(spec)));
   }
 
-  void follow(Effect.PlanServices plan) {
-    services.values().forEach(service -> service.follow(plan));
+  void follow(Epoch epoch, Effect.PlanServices plan, long sentAt) {
+    PlanId id = new PlanId(epoch, plan.number());
+    if (!id.equals(followed)) {
+      followed = id;
+      reportSoon();
+    }
+    services.values().forEach(service -> service.follow(plan, sentAt));
   }
 
   void begun(SimulatedProc proc) {
@@ -67,6 +84,26 @@ final class SimulatedServices {
   void ended(SimulatedProc proc) {
     Optional.ofNullable(services.get(proc.id().world()))
         .ifPresent(service -> service.end(proc.rank()));
+  }
+
+  void stuck(SimulatedProc proc) {
+    services.get(proc.id().world()).members.get(proc.rank()).state = State.STUCK;
+    reportSoon();
+  }
+
+  /** Returns for how long the member of a rank has served here; negative if it does not serve. */
+  long servingMillis(ProcId proc) {
+    Load member = services.get(proc.world()).members.get(proc.rank().value());
+    return member != null && member.state == State.LOADED ? mesh.clock.now() - member.loadedAt : -1;
+  }
+
+  /** Notes that a member was stopped to move here. Returns whether its rank is prepared. */
+  boolean relyOn(ProcId proc) {
+    Load value = services.get(proc.world()).ahead.get(proc.rank().value());
+    if (value != null) {
+      value.reliedOnAt = mesh.clock.now();
+    }
+    return value != null && value.state == State.LOADED;
   }
 
   Map<WorldId, ServiceReport> report() {
@@ -108,6 +145,10 @@ final class SimulatedServices {
     }
   }
 
+  boolean isLeaving() {
+    return phase != Phase.UP;
+  }
+
   /** Returns whether the node shuts down, and no longer waits for preparations. */
   boolean hasStoppedWaiting() {
     return phase.compareTo(Phase.LEAVING) >= 0;
@@ -122,7 +163,10 @@ final class SimulatedServices {
         case ABOUT_TO_LEAVE ->
             await(plane -> plane.onAboutToLeave(host), LEAVE_TIMEOUT, Phase.LEAVING);
         case LEAVING ->
-            await(plane -> plane.worlds().hosts().leaving(host.node.id), SHUTDOWN_MOST, Phase.GONE);
+            await(
+                plane -> plane.worlds().hosts().reportsLeaving(host.node.id),
+                host.procs().isEmpty() ? 50 : SHUTDOWN_MOST, // an idle node needs no consent
+                Phase.GONE);
         default -> mesh.leavesForGood(host.node);
       }
     }
@@ -151,16 +195,25 @@ final class SimulatedServices {
     final Map<Integer, Load> members = new TreeMap<>();
     final Set<Integer> failed = new TreeSet<>();
     long retryAt;
+    boolean hasCausedOutage;
     boolean isReady;
 
     Service(Application.Service spec) {
       this.spec = spec;
     }
 
-    void follow(Effect.PlanServices plan) {
+    void follow(Effect.PlanServices plan, long sentAt) {
       RankSet arriving = plan.arriving().getOrDefault(spec.id(), RankSet.none());
-      if (ahead.keySet().removeIf(rank -> !arriving.contains(rank))) {
-        changed("preparation discarded");
+      for (int rank : List.copyOf(ahead.keySet())) {
+        if (!arriving.contains(rank)) {
+          mesh.checker.check(
+              sentAt >= ahead.remove(rank).reliedOnAt,
+              "%s was stopped for a value that %s had been told to discard",
+              spec.id().proc(rank),
+              host);
+          close(rank);
+          changed("preparation discarded");
+        }
       }
       arriving.stream()
           .filter(rank -> !ahead.containsKey(rank) && !members.containsKey(rank))
@@ -175,6 +228,7 @@ final class SimulatedServices {
     private void prepare(int rank) {
       Load load = new Load();
       ahead.put(rank, load);
+      open(rank);
       host.node.later(
           mesh.application.millisToLoad(),
           () -> {
@@ -182,7 +236,8 @@ final class SimulatedServices {
               tryToServe(rank, load); // a member may be waiting for it by now
             } else if (mesh.application.fails(version, rank) && mesh.clock.chance(0.7)) {
               ahead.remove(rank);
-              fail(rank);
+              close(rank);
+              fail(rank, /* isDown= */ false);
               changed("preparation failed");
             } else {
               load.state = State.LOADED;
@@ -193,6 +248,9 @@ final class SimulatedServices {
 
     void start(int rank) {
       Load preparation = ahead.remove(rank);
+      if (preparation == null) {
+        open(rank);
+      }
       if (preparation != null && preparation.state == State.LOADING) {
         members.put(rank, preparation);
       } else {
@@ -205,7 +263,7 @@ final class SimulatedServices {
     }
 
     private void tryToServe(int rank, Load load) {
-      if (members.get(rank) != load) {
+      if (members.get(rank) != load || load.state == State.STUCK) {
         return;
       }
       if (mesh.application.fails(version, rank)) {
@@ -220,16 +278,28 @@ final class SimulatedServices {
       }
       failed.remove(rank);
       load.state = State.LOADED;
+      load.loadedAt = mesh.clock.now();
+      host.node.later(SETTLING, SimulatedServices.this::reportSoon);
       changed("member serves");
     }
 
     void end(int rank) {
       members.remove(rank);
+      close(rank);
       reportSoon();
     }
 
+    private void open(int rank) {
+      mesh.checker.services.opened(host, spec.id().proc(rank));
+    }
+
+    private void close(int rank) {
+      mesh.checker.services.closed(host, spec.id().proc(rank));
+    }
+
     /** Unlike that of a real host, the backoff does not grow, which keeps histories short. */
-    private void fail(int rank) {
+    private void fail(int rank, boolean isDown) {
+      hasCausedOutage = isDown;
       failed.add(rank);
       retryAt = isBackingOff() ? retryAt : mesh.clock.now() + BACKOFF;
     }
@@ -245,20 +315,30 @@ final class SimulatedServices {
     }
 
     ServiceReport report() {
+      Set<Integer> serving = ranks(members, State.LOADED);
+      host.procs().stream()
+          .filter(proc -> proc.isStopping() && proc.id().world().equals(spec.id()))
+          .forEach(proc -> serving.remove(proc.rank()));
       Set<Integer> failing = ranks(members, State.FAILING);
-      failing.forEach(this::fail);
+      failing.forEach(rank -> fail(rank, /* isDown= */ true));
       return new ServiceReport(
           spec.layout(),
           Optional.of(Duration.ofMillis(LEAVE_TIMEOUT)).filter(any -> spec.hasPreparation()),
+          followed,
           isReady,
           ranks(ahead, State.LOADED),
-          ranks(members, State.LOADED),
-          /* isSettling= */ false,
+          serving,
+          members.values().stream().anyMatch(this::isSettling),
           failing,
           failed.isEmpty()
               ? FailedStarts.NONE
-              : new FailedStarts(new TreeSet<>(failed), "broken", false, isBackingOff()),
-          Map.of());
+              : new FailedStarts(new TreeSet<>(failed), "broken", hasCausedOutage, isBackingOff()),
+          ranks(members, State.STUCK).stream()
+              .collect(Collectors.toMap(rank -> rank, rank -> "in a handler")));
+    }
+
+    private boolean isSettling(Load member) {
+      return member.state == State.LOADED && mesh.clock.now() - member.loadedAt < SETTLING;
     }
 
     private static Set<Integer> ranks(Map<Integer, Load> loads, State state) {

@@ -11,16 +11,14 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * One random history of a mesh, created from a seed: nodes start, users create worlds, faults occur
  * and are repaired. At the end, all worlds must be in the state that their users requested.
  */
-final class Simulation {
+final class Simulation implements Seeds.History {
   /** A mesh has settled if nothing has happened for longer than any timeout. */
   private static final long QUIET = 80_000;
 
@@ -60,8 +58,13 @@ final class Simulation {
     }
   }
 
-  /** Runs to the end. Fails at the first violation. */
-  void run() {
+  @Override
+  public Mesh mesh() {
+    return mesh;
+  }
+
+  @Override
+  public void run() {
     long faultsEnd = clock.between(30_000, 130_000);
     clock.in(clock.between(0, 15_000), faithful::start);
     clock.in(clock.between(0, faultsEnd), latecomer::start);
@@ -237,15 +240,5 @@ final class Simulation {
 
   private void check(boolean holds, String format, Object... arguments) {
     mesh.checker.check(holds, format, arguments);
-  }
-
-  /** Returns the last lines of the log. */
-  List<String> trace(int last) {
-    return new ArrayList<>(mesh.clock.trace(last));
-  }
-
-  /** Returns the kinds of events that have occurred. */
-  Set<String> seen() {
-    return mesh.seen;
   }
 }

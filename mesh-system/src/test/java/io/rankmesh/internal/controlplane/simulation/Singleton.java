@@ -15,16 +15,20 @@ import java.util.function.Function;
 final class Singleton {
   private final VirtualClock clock;
   private final Cluster cluster;
-  private final MajorityStore store;
+  private final Store store;
   private final Function<Node, Plane> start;
   private final List<Plane> all = new ArrayList<>();
   private final NavigableMap<Long, Plane> byStart = new TreeMap<>();
   private Optional<Plane> current = Optional.empty();
   private boolean isFree = true;
   private long freeAt;
+
+  /** When a predecessor that was downed must have stopped. Until then, messages are stashed. */
+  private long loadsAt;
+
   private long presentSince = -1;
 
-  Singleton(VirtualClock clock, Cluster cluster, MajorityStore store, Function<Node, Plane> start) {
+  Singleton(VirtualClock clock, Cluster cluster, Store store, Function<Node, Plane> start) {
     this.clock = clock;
     this.cluster = cluster;
     this.store = store;
@@ -36,12 +40,12 @@ final class Singleton {
     all.forEach(Plane::lookAtCluster);
     if (!isFree && !cluster.isMember(current.orElseThrow().node)) {
       isFree = true;
-      freeAt = clock.now() + Times.MARGIN;
+      freeAt = clock.now();
+      loadsAt = clock.now() + Times.MARGIN;
     }
-    if (isFree && clock.now() >= freeAt && cluster.hasMajority()) {
+    if (isFree && clock.now() >= freeAt && cluster.hasKeptSide()) {
       cluster.oldestVoter().ifPresent(oldest -> startOn(oldest.node));
     }
-
     if (!isPresent()) {
       presentSince = -1;
     } else if (presentSince < 0) {
@@ -71,8 +75,8 @@ final class Singleton {
   /** Returns whether the newest control plane has taken over and can act. */
   boolean isPresent() {
     return current
-        .filter(plane -> plane.node.isRunning() && cluster.isInMajority(plane.node))
-        .filter(plane -> plane.hasTakenOver() && cluster.reachesMajority(plane.node))
+        .filter(plane -> plane.node.isRunning() && cluster.isOnKeptSide(plane.node))
+        .filter(plane -> plane.hasTakenOver() && cluster.reachesQuorum(plane.node))
         .filter(plane -> !store.isFull())
         .isPresent();
   }
@@ -88,6 +92,6 @@ final class Singleton {
     all.add(plane);
     byStart.put(clock.now(), plane);
     current = Optional.of(plane);
-    plane.start();
+    node.later(loadsAt - clock.now(), plane::start);
   }
 }

@@ -1,15 +1,13 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.internal.controlplane.core.state.MeshState;
-import io.rankmesh.internal.controlplane.core.state.ProcSlot;
-import io.rankmesh.internal.controlplane.core.state.RankState;
+import io.rankmesh.admin.WorldCause;
+import io.rankmesh.internal.controlplane.core.state.ServiceMembers;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.Change;
 import io.rankmesh.internal.protocol.HostNode;
-import io.rankmesh.internal.protocol.ServiceReport;
-import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.host.ProcIncarnations;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcIncarnation;
-import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,77 +15,133 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
- * Checks that one control plane stops a serving member only after it has heard that the rank is
- * prepared, and not while it is the last serving replica of its shard. It looks at each decision at
- * once, because its effect may wait long for the store.
+ * Checks each request to stop a serving member of a service, when a control plane sends it. The new
+ * host must be usable and have prepared the rank, and another replica of the shard must serve.
+ *
+ * <p>The checks use the true state of the hosts, and not what they have reported. No control plane
+ * can know of a failure that has only just happened, so they ignore the last seconds.
  */
 final class SwitchChecker {
+  /** The greatest age of the facts on which a stop may rely. */
+  private static final long RECENT = 2 * Times.SLOW_WRITE + 2 * Times.TICK;
+
   private final Mesh mesh;
-  private final Plane plane;
-  private final Map<HostNode, Map<WorldId, ServiceReport>> heard = new HashMap<>();
-  private final Set<SimulatedProc> active = new HashSet<>();
+  private final Set<ProcIncarnation> restarted = new HashSet<>();
 
-  SwitchChecker(Mesh mesh, Plane plane) {
+  /** The hosts whose drain has been forced, so that their members wait for nothing. */
+  private final Set<HostNode> forced = new HashSet<>();
+
+  /** The members to which any control plane has sent a stop. It can't be taken back. */
+  private final Set<SimulatedProc> stopped = new HashSet<>();
+
+  private final Map<SimulatedHost, Long> availableAt = new HashMap<>();
+  private final Map<SimulatedProc, Long> servedAt = new HashMap<>();
+
+  /** When each rank was last held back by something else than the check of its hosts. */
+  private final Map<ProcId, Long> delayedAt = new HashMap<>();
+
+  SwitchChecker(Mesh mesh) {
     this.mesh = mesh;
-    this.plane = plane;
   }
 
-  void heard(HostMessage.Announcement announcement) {
-    heard.put(announcement.host(), announcement.services());
+  void tick() {
+    mesh.singleton.current().filter(Plane::hasTakenOver).stream()
+        .flatMap(plane -> plane.state().services().stream())
+        .forEach(world -> world.delayedMoves().forEach(delay -> noteDelay(world.id(), delay)));
+    noteAvailableHosts();
   }
 
-  /** Notes the members that an operator restarts. */
-  void accepted(Change change) {
-    mesh.clock.say("%s accepts %s", plane, change);
-    mesh.seen.add(change.getClass().getSimpleName() + " accepted");
-    if (change instanceof Change.Restart restart) {
-      state().world(restart.world()).stream()
-          .flatMap(world -> world.ranks().from(0))
-          .filter(slot -> restart.ranks().isEmpty() || restart.ranks().contains(slot.rank()))
-          .forEach(
-              slot ->
-                  mesh.checker.restarted.add(new ProcIncarnation(slot.proc(), slot.incarnation())));
-    }
-  }
-
-  /** Checks the stops that the last input has caused. */
-  void review() {
-    for (SimulatedProc proc : mesh.runningProcs()) {
-      if (is(proc, RankState::isActive)) {
-        active.add(proc);
-      } else if (active.remove(proc) && is(proc, RankState.Stopping.class::isInstance)) {
-        if (mustBePrepared(proc)) {
-          checkPreparation(proc);
-        }
-        if (couldKeepServing(proc)) {
-          checkReplicas(proc);
-        }
+  private void noteAvailableHosts() {
+    for (Member member : mesh.cluster.members()) {
+      SimulatedHost host = mesh.hosts.get(member.node.id.uid());
+      if (host != null && host.node.isRunning()) {
+        noteAvailable(host);
       }
     }
   }
 
-  private void checkPreparation(SimulatedProc proc) {
-    Optional<HostNode> target =
-        state().world(proc.id().world()).orElseThrow().hosts().next(proc.rank());
-    mesh.checker.check(
-        target.filter(host -> hasReported(host, proc, ServiceReport::prepared)).isPresent(),
-        "%s is stopped before %s has prepared it",
-        proc,
-        target.map(HostNode::node).orElse("any host"));
-    mesh.seen.add("prepared switch");
+  private void noteDelay(WorldId world, WorldCause.MoveDelayed delay) {
+    if (delay.reason() != WorldCause.MoveDelayed.Reason.UNCONFIRMED) {
+      delay.ranks().stream().forEach(rank -> delayedAt.put(world.proc(rank), mesh.clock.now()));
+    }
   }
 
-  private void checkReplicas(SimulatedProc proc) {
-    WorldState world = state().world(proc.id().world()).orElseThrow();
-    List<ProcSlot> others =
-        world.ranks().get(RankSet.of(world.layout().otherReplicas(proc.rank())));
+  void noteAvailable(SimulatedHost host) {
+    availableAt.put(host, mesh.clock.now());
+    for (SimulatedProc proc : host.procs()) {
+      if (!proc.isStopping() && host.services.servingMillis(proc.id()) >= 0) {
+        servedAt.put(proc, mesh.clock.now());
+      }
+    }
+  }
+
+  /**
+   * Notes the members that an operator restarts. They load again, so they wait for no preparation.
+   */
+  void accepted(Plane plane, Change change) {
+    mesh.clock.say("%s accepts %s", plane, change);
+    mesh.seen.add(change.getClass().getSimpleName() + " accepted");
+    if (change instanceof Change.Restart restart) {
+      plane.state().world(restart.world()).stream()
+          .flatMap(world -> world.ranks().from(0))
+          .filter(slot -> restart.ranks().isEmpty() || restart.ranks().contains(slot.rank()))
+          .forEach(slot -> restarted.add(new ProcIncarnation(slot.proc(), slot.incarnation())));
+    } else if (change instanceof Change.Drain drain && drain.isForced()) {
+      plane.state().hosts().named(drain.node()).ifPresent(forced::add);
+    }
+  }
+
+  /** Checks a request to stop procs that a control plane sends now. */
+  void sending(Plane plane, SimulatedHost host, ProcIncarnations procs) {
+    if (!mesh.hasServices()) {
+      return;
+    }
+    noteAvailableHosts();
+    for (SimulatedProc proc : host.procs()) {
+      if (procs.stream().anyMatch(proc.start::equals)
+          && stopped.add(proc)
+          && couldKeepServing(plane, proc)) {
+        WorldState world = plane.state().world(proc.id().world()).orElseThrow();
+        if (!restarted.contains(proc.start)) {
+          checkTarget(plane, world, proc);
+        }
+        checkReplicas(world, proc);
+      }
+    }
+  }
+
+  private void checkTarget(Plane plane, WorldState world, SimulatedProc proc) {
+    Optional<HostNode> next = world.hosts().next(proc.rank());
+    check(
+        next.filter(host -> plane.state().hosts().isUsable(host, world)).isPresent(),
+        "%s is stopped, although the control plane knows that it has no usable target",
+        proc);
+    SimulatedHost target = mesh.hosts.get(next.get().incarnation().nodeUid());
+    check(isRecent(availableAt.get(target)), "%s is stopped for the silent %s", proc, target);
+    check(
+        availableAt.get(target) >= delayedAt.getOrDefault(proc.id(), 0L),
+        "%s is stopped for %s, which fell silent while the move waited",
+        proc,
+        target);
+    if (hasPreparation(proc)) {
+      check(
+          target.services.relyOn(proc.id()),
+          "%s is stopped before %s has prepared it",
+          proc,
+          target);
+      mesh.seen.add("prepared switch");
+    }
+  }
+
+  private void checkReplicas(WorldState world, SimulatedProc proc) {
+    List<Integer> others = world.layout().otherReplicas(proc.rank()).boxed().toList();
     if (!others.isEmpty()) {
-      mesh.checker.check(
-          others.stream().anyMatch(world.members()::isServing),
+      check(
+          others.stream()
+              .flatMap(proc.world::procs)
+              .anyMatch(other -> isRecent(servedAt.get(other)) && !stopped.contains(other)),
           "%s is stopped, although it is the last replica that serves",
           proc);
       mesh.seen.add("replica switch");
@@ -95,46 +149,43 @@ final class SwitchChecker {
   }
 
   /** Checks that a host which need not wait any longer serves no rank that another could take. */
-  void released(SimulatedHost host) {
+  void released(Plane plane, SimulatedHost host) {
     for (SimulatedProc proc : host.procs()) {
-      if (is(proc, RankState.Running.class::isInstance) && mustBePrepared(proc)) {
-        WorldState world = state().world(proc.id().world()).orElseThrow();
-        mesh.checker.check(
-            heard.keySet().stream().noneMatch(other -> world.members().accepts(other, proc.rank())),
+      if (hasPreparation(proc)
+          && couldKeepServing(plane, proc)
+          && !restarted.contains(proc.start)) {
+        WorldState world = plane.state().world(proc.id().world()).orElseThrow();
+        ServiceMembers members = world.members();
+        check(
+            world.slot(proc.id()).filter(members::isServing).isEmpty()
+                || members.hosts().noneMatch(other -> members.accepts(other, proc.rank())),
             "%s is given up, although another host could prepare it",
             proc);
       }
     }
   }
 
-  private boolean mustBePrepared(SimulatedProc proc) {
-    return couldKeepServing(proc)
-        && heard.get(proc.host.id).get(proc.id().world()).hasPreparation()
-        && !mesh.checker.restarted.contains(proc.start);
-  }
-
-  private boolean couldKeepServing(SimulatedProc proc) {
-    return hasReported(proc.host.id, proc, ServiceReport::serving)
+  /**
+   * Returns whether a member has served for a while, and neither its host nor its world must stop.
+   */
+  private boolean couldKeepServing(Plane plane, SimulatedProc proc) {
+    return proc.host.services.servingMillis(proc.id()) > RECENT
+        && !proc.isStopping()
         && !proc.host.services.hasStoppedWaiting()
-        && !state().hosts().drains().getOrDefault(proc.host.id, false); // a forced drain
+        && !proc.host.node.wasRemoved()
+        && !forced.contains(proc.host.id)
+        && plane.state().converging(proc.id().world()).isPresent();
   }
 
-  private boolean hasReported(
-      HostNode host, SimulatedProc proc, Function<ServiceReport, Set<Integer>> ranks) {
-    return heard.getOrDefault(host, Map.of()).containsKey(proc.id().world())
-        && ranks.apply(heard.get(host).get(proc.id().world())).contains(proc.rank());
+  private boolean hasPreparation(SimulatedProc proc) {
+    return proc.host.services.report().get(proc.id().world()).hasPreparation();
   }
 
-  private boolean is(SimulatedProc proc, Predicate<RankState> condition) {
-    return state()
-        .world(proc.id().world())
-        .flatMap(world -> world.slot(proc.id()))
-        .filter(
-            slot -> slot.incarnation() == proc.start.incarnation() && condition.test(slot.state()))
-        .isPresent();
+  private boolean isRecent(Long millis) {
+    return millis != null && mesh.clock.now() - millis <= RECENT;
   }
 
-  private MeshState state() {
-    return plane.worlds().hosts().state();
+  private void check(boolean holds, String format, Object... arguments) {
+    mesh.checker.check(holds, format, arguments);
   }
 }

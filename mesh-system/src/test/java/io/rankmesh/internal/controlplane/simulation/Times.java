@@ -31,9 +31,6 @@ final class Times {
   /** The duration of a host's lease, which is the tolerated silence. */
   static final long HOST_LEASE = DETECTION_LEAST + REMOVAL_LEAST;
 
-  /** The time from the removal of a host until its lease has certainly expired. */
-  static final long LEASE_EXPIRY = HOST_LEASE + HOST_LEASE / 10;
-
   /** The maximum time from the end of a host until its guard has killed its programs. */
   static final long GUARD_MOST = 4_000;
 
@@ -76,6 +73,7 @@ final class Times {
           Duration.ofMillis(EVICTION),
           Duration.ofSeconds(5),
           Duration.ofSeconds(1),
+          Duration.ofMillis(SLOW_WRITE),
           Duration.ofSeconds(10),
           2_000,
           Duration.ofHours(1),

@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Decides when the requested restarts and moves of a world are complete or have failed. An outcome
@@ -207,9 +206,11 @@ public record ChangeTracker(MeshState state) {
       return slot.proc() + ": waiting for other procs to stop";
     }
     String doing =
-        world.members().awaitsReplica(slot, Set.of())
-            ? "waiting until another replica of its shard serves"
-            : slot.state() instanceof Running ? "waiting to stop" : slot.state().doing();
+        world.delayedMoves().stream()
+            .filter(delay -> slot.state().isActive() && delay.ranks().contains(slot.rank()))
+            .map(delay -> "waiting, because " + delay.explanation())
+            .findAny()
+            .orElse(slot.state() instanceof Running ? "waiting to stop" : slot.state().doing());
     return slot.proc()
         + ": "
         + world

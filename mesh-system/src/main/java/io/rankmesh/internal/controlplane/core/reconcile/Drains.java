@@ -225,11 +225,13 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
 
   /**
    * Shuts down each draining host whose ranks have left. A forced drain terminates the ranks that
-   * can't move.
+   * can't move. A host first confirms the stops of earlier worlds, which it could not do
+   * afterwards.
    */
   void shutDownDrainedHosts() {
     for (HostNode host : state.hosts().drains().keySet()) {
       if (!shutdowns.isShuttingDown(host)
+          && state.unconfirmedStopsOn(host.clusterNode()).isEmpty()
           && state.worldsOn(host).stream().allMatch(world -> hasLeft(world, host))) {
         state.worldsOn(host).forEach(world -> launcher.terminate(active(world, host)));
         shutdowns.shutDownHost(host, Extent.HOST, Optional.empty());
@@ -351,6 +353,9 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
           .distinct()
           .forEach(slot -> lines.add(ChangeTracker.line(world, slot)));
     }
+    host.map(it -> state.unconfirmedStopsOn(it.clusterNode()))
+        .orElse(List.of())
+        .forEach(world -> lines.add("world " + world + ": the host has not confirmed its stop"));
     return lines.isEmpty()
         ? List.of("the host is shutting down")
         : Causes.first(Progress.Pending.MAX_LINES, lines);

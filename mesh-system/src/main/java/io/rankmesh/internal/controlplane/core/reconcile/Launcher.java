@@ -116,8 +116,19 @@ public record Launcher(MeshState state) {
 
   /** Stops ranks gracefully. Their hosts report the exits. */
   void stop(WorldState world, List<ProcSlot> slots) {
-    slots.forEach(slot -> world.ranks().transition(slot, new Stopping(slot.joined())));
+    markStopping(world, slots);
     terminate(slots);
+  }
+
+  /** Like {@link #stop}, but the requests don't wait for the store. The goals must be stored. */
+  void stopImmediately(WorldState world, List<ProcSlot> slots) {
+    markStopping(world, slots);
+    state.emitToHosts(
+        slots, (host, procs) -> new Effect.TerminateProcs(host, procs, /* isImmediate= */ true));
+  }
+
+  private static void markStopping(WorldState world, List<ProcSlot> slots) {
+    slots.forEach(slot -> world.ranks().transition(slot, new Stopping(slot.joined())));
   }
 
   void terminate(List<ProcSlot> slots) {

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.controlplane.core.reconcile;
 
+import io.rankmesh.admin.WorldCause;
+import io.rankmesh.admin.WorldCause.MoveDelayed.Reason;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
@@ -13,14 +15,20 @@ import io.rankmesh.internal.protocol.ServiceReport;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Decides which ranks of services move, and when. A move has three steps:
@@ -34,7 +42,8 @@ import java.util.function.Predicate;
  *
  * <p>An urgent move switches as soon as it is prepared. The others wait until membership is stable,
  * and switch a few at a time. Either kind waits for another replica if it would stop the last one
- * of a shard.
+ * of a shard, and for {@link Confirmations}. A move that waits is listed among the problems of its
+ * world, with the reason that has held it back.
  */
 public final class ServiceMoves {
   /** How many ranks may switch at a time: two or, as in Cluster Sharding, a tenth of all. */
@@ -42,17 +51,35 @@ public final class ServiceMoves {
 
   private static final int RANKS_PER_SWITCH = 10;
 
+  /** The steps of a rebalance, in order. */
+  private static final List<Function<ServicePlacement, Map<Integer, HostNode>>> REBALANCE =
+      List.of(
+          ServicePlacement::separateReplicas, ServicePlacement::spread, ServicePlacement::level);
+
   private final MeshState state;
   private final Launcher launcher;
+  private final Confirmations confirmations;
 
   /** The ranks that were stopped for a move and do not serve yet, with their new hosts. */
   private final Map<ProcId, HostNode> switching = new HashMap<>();
 
   private boolean isPostponed;
 
-  ServiceMoves(MeshState state, Launcher launcher) {
+  /** Why a move waits, and for which node. */
+  private record Delay(Reason reason, Optional<String> node) {
+    Delay(Reason reason) {
+      this(reason, Optional.empty());
+    }
+
+    Delay(Reason reason, HostNode host) {
+      this(reason, Optional.of(host.node()));
+    }
+  }
+
+  ServiceMoves(MeshState state, Launcher launcher, Confirmations confirmations) {
     this.state = state;
     this.launcher = launcher;
+    this.confirmations = confirmations;
   }
 
   /**
@@ -70,7 +97,7 @@ public final class ServiceMoves {
   /** Handles the expiry of {@link Deadline.Rebalance}. */
   public void resume() {
     isPostponed = false;
-    state.hostUsable();
+    reconsider();
   }
 
   /**
@@ -80,6 +107,11 @@ public final class ServiceMoves {
    */
   public void switchesTimedOut() {
     switching.clear();
+    reconsider();
+  }
+
+  /** Schedules a round of planning for all services. */
+  public void reconsider() {
     state.hostUsable();
   }
 
@@ -89,7 +121,15 @@ public final class ServiceMoves {
    * rank and be gone before it has started the rank again.
    */
   boolean isMembershipStable() {
-    return !isPostponed && !state.hosts().isAnyNodeLeaving();
+    return membershipDelay().isEmpty();
+  }
+
+  private Optional<Delay> membershipDelay() {
+    return state
+        .hosts()
+        .anyLeavingNode()
+        .map(node -> new Delay(Reason.NODE_LEAVING, Optional.of(node.address())))
+        .or(() -> Optional.of(new Delay(Reason.NODE_JOINED)).filter(any -> isPostponed));
   }
 
   /** Cancels the moves whose new host has failed or is gone. Their members keep running. */
@@ -127,9 +167,10 @@ public final class ServiceMoves {
    * Begins the switches that are due, and plans further moves. Call it when all services are
    * reconciled.
    */
-  void advance() {
+  void advance(Instant now) {
     List<WorldState> services = state.services();
-    beginSwitches(services);
+    Map<ProcId, Delay> delays = new TreeMap<>();
+    beginSwitches(services, delays, now);
     Map<HostNode, Integer> totals = ServicePlacement.totals(services);
     Function<WorldState, ServicePlacement> placement =
         world -> new ServicePlacement(state, world, totals);
@@ -137,6 +178,8 @@ public final class ServiceMoves {
       move(
           world,
           placement.apply(world).evacuate(staying(world, this::isOnLeavingHost), any -> true));
+      staying(world, this::isOnLeavingHost)
+          .forEach(slot -> delays.put(slot.proc(), new Delay(Reason.NO_HOST)));
       // Move failing ranks only to hosts that are already ready. A rank that fails on every host
       // would otherwise keep a new host from becoming ready.
       Predicate<HostNode> isReady = host -> world.members().on(host, ServiceReport::isReady);
@@ -145,14 +188,36 @@ public final class ServiceMoves {
           placement.apply(world).evacuate(staying(world, world.members()::isFailing), isReady));
     }
     services.forEach(world -> move(world, placement.apply(world).tryNewHosts()));
-    if (isMembershipStable()) {
-      // Don't rebalance a service while a requested move is in progress, because that move may
-      // still fail.
-      List<WorldState> free = services.stream().filter(world -> !hasRequestedMove(world)).toList();
-      free.forEach(world -> move(world, placement.apply(world).separateReplicas()));
-      free.forEach(world -> move(world, placement.apply(world).spread()));
-      free.forEach(world -> move(world, placement.apply(world).level()));
+    // Don't rebalance a service while a requested move is in progress, because that move may still
+    // fail.
+    List<WorldState> free = services.stream().filter(world -> !hasRequestedMove(world)).toList();
+    Optional<Delay> unstable = membershipDelay();
+    for (Function<ServicePlacement, Map<Integer, HostNode>> step : REBALANCE) {
+      for (WorldState world : free) {
+        Map<Integer, HostNode> moves = step.apply(placement.apply(world));
+        unstable.ifPresentOrElse(
+            delay -> moves.keySet().forEach(rank -> delays.put(world.id().proc(rank), delay)),
+            () -> move(world, moves));
+      }
     }
+    services.forEach(world -> world.delayedMoves(causes(world, delays)));
+  }
+
+  /** Groups the delayed ranks of a service by their reasons. */
+  private static List<WorldCause.MoveDelayed> causes(WorldState world, Map<ProcId, Delay> delays) {
+    Map<Delay, List<Integer>> ranks = new LinkedHashMap<>();
+    delays.forEach(
+        (proc, delay) -> {
+          if (proc.world().equals(world.id())) {
+            ranks.computeIfAbsent(delay, first -> new ArrayList<>()).add(proc.rank().value());
+          }
+        });
+    return ranks.entrySet().stream()
+        .map(
+            some ->
+                new WorldCause.MoveDelayed(
+                    RankSet.of(some.getValue()), some.getKey().reason(), some.getKey().node()))
+        .toList();
   }
 
   /** Returns the selected ranks that run, and are not about to restart or move. */
@@ -186,28 +251,48 @@ public final class ServiceMoves {
             .anyMatch(change -> change.awaited().contains(slot.rank()));
   }
 
-  private void beginSwitches(List<WorldState> services) {
+  /** Stops the members that are due and confirmed, and notes why the other prepared ones wait. */
+  private void beginSwitches(List<WorldState> services, Map<ProcId, Delay> delays, Instant now) {
     switching.keySet().removeIf(this::hasSwitched);
     int ranks = services.stream().mapToInt(world -> world.shape().size()).sum();
     int limit = Math.max(MIN_SWITCHES, ranks / RANKS_PER_SWITCH);
     int before = switching.size();
+    Map<ProcId, HostNode> admitted = new HashMap<>(switching);
     for (WorldState world : services) {
       Set<Integer> due = new HashSet<>();
+      List<ProcSlot> confirmed = new ArrayList<>();
       for (ProcSlot slot : world.ranks().get(world.queue().readyToStop().toSet())) {
-        if (world.members().awaitedPreparation(slot).isPresent()
-            || world.members().awaitsReplica(slot, due)) {
+        if (world.members().awaitedPreparation(slot).isPresent()) {
           continue;
         }
         HostNode next = world.hosts().next(slot.rank()).orElseThrow();
-        if (!world.goal().isMoving(slot.rank()) || isUrgent(world, slot)) {
+        boolean canWait = world.goal().isMoving(slot.rank()) && !isUrgent(world, slot);
+        Optional<Delay> delay = stopDelay(world, slot, due);
+        if (delay.isEmpty() && canWait) {
+          delay = paceDelay(world, next, admitted, limit);
+        }
+        if (delay.isEmpty()) {
+          delay = confirmationDelay(world, slot, next, due, now);
           due.add(slot.rank());
-        } else if (switching.size() < limit && maySwitch(world, slot, next)) {
-          switching.put(slot.proc(), next);
-          due.add(slot.rank());
+          if (canWait) {
+            admitted.put(slot.proc(), next);
+          }
+        }
+        if (delay.isPresent()) {
+          delays.put(slot.proc(), delay.get());
+        } else {
+          confirmed.add(slot);
+          if (canWait) {
+            switching.put(slot.proc(), next);
+          }
         }
       }
-      launcher.stop(world, world.ranks().get(RankSet.of(due)));
+      launcher.stopImmediately(world, confirmed);
+      world.ranks().get(world.queue().needHost().toSet()).stream()
+          .filter(slot -> slot.state().isActive())
+          .forEach(slot -> delays.put(slot.proc(), new Delay(Reason.NO_HOST)));
     }
+    confirmations.endRound();
     if (switching.size() > before) {
       state.emit(
           new Effect.StartDeadline(
@@ -216,19 +301,54 @@ public final class ServiceMoves {
   }
 
   /**
-   * Returns whether a move that can wait may switch now. A host gets one rank at a time until it
-   * has shown that its members start.
+   * Returns why a member can't stop now, however urgent that is.
+   *
+   * @param due the ranks of its service that are about to stop
    */
-  private boolean maySwitch(WorldState world, ProcSlot slot, HostNode next) {
+  private Optional<Delay> stopDelay(WorldState world, ProcSlot slot, Set<Integer> due) {
+    if (world.members().awaitsReplica(slot, due)) {
+      return Optional.of(new Delay(Reason.LAST_REPLICA));
+    }
+    return slot.host()
+        .filter(host -> state.hosts().isUnreachable(host.clusterNode()))
+        .map(host -> new Delay(Reason.HOST_UNREACHABLE, host));
+  }
+
+  /**
+   * Returns why a move that is not urgent should wait. A host gets one rank at a time until it has
+   * shown that its members start.
+   *
+   * @param admitted the new hosts of the ranks that are switching, or are about to
+   */
+  private Optional<Delay> paceDelay(
+      WorldState world, HostNode next, Map<ProcId, HostNode> admitted, int limit) {
     ServiceReport report = world.members().on(next).orElseThrow();
     boolean isOnTrial =
         report.serving().isEmpty()
-            ? switching.containsValue(next)
+            ? admitted.containsValue(next)
                 || world.hosts().processesOn(next).stream().anyMatch(world.members()::isLoading)
             : report.serving().size() == 1 && report.isSettling();
-    return isMembershipStable()
-        && !isOnTrial
-        && slot.host().filter(host -> state.hosts().isUsable(host, world)).isPresent();
+    if (!isMembershipStable()) {
+      return membershipDelay();
+    } else if (isOnTrial) {
+      return Optional.of(new Delay(Reason.HOST_ON_TRIAL, next));
+    }
+    return admitted.size() < limit
+        ? Optional.empty()
+        : Optional.of(new Delay(Reason.OTHER_SWITCHES));
+  }
+
+  /**
+   * A stop relies on the rank's old and new host, and on those of the replicas that go on serving.
+   */
+  private Optional<Delay> confirmationDelay(
+      WorldState world, ProcSlot slot, HostNode next, Set<Integer> due, Instant now) {
+    Set<HostNode> hosts = new LinkedHashSet<>(List.of(next));
+    Stream.concat(Stream.of(slot), world.members().steadyReplicas(slot, due))
+        .forEach(member -> member.host().ifPresent(hosts::add));
+    return confirmations
+        .missing(world, slot, hosts, now)
+        .map(host -> new Delay(Reason.UNCONFIRMED, host));
   }
 
   /** Returns whether a switch has succeeded or failed. */

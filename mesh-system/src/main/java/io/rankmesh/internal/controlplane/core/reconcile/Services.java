@@ -59,6 +59,7 @@ public final class Services {
   private final MeshState state;
   private final WorldAdmission admission;
   private final Shutdowns shutdowns;
+  private final Confirmations confirmations;
   private final ServiceMoves moves;
 
   /** The cluster members with the host role that have not announced themselves. */
@@ -84,7 +85,8 @@ public final class Services {
     this.state = state;
     this.admission = admission;
     this.shutdowns = shutdowns;
-    this.moves = new ServiceMoves(state, launcher);
+    this.confirmations = new Confirmations(state);
+    this.moves = new ServiceMoves(state, launcher, confirmations);
   }
 
   public ServiceMoves moves() {
@@ -146,6 +148,7 @@ public final class Services {
     unannounced.remove(node);
     leftovers.remove(node);
     plans.remove(node);
+    confirmations.forget(node);
     witnesses.remove(node);
     state.hostUsable(); // a rebalance may have waited for this node to leave
   }
@@ -161,7 +164,9 @@ public final class Services {
         .declarations()
         .forEach(
             (service, hosts) -> {
-              if (!exists(service) && !state.isStopping(service)) {
+              if (!exists(service)
+                  && !state.isStopping(service)
+                  && state.unconfirmedHosts(service).isEmpty()) {
                 create(service, hosts.values().stream().map(ServiceReport::layout).toList(), now);
               }
             });
@@ -241,22 +246,25 @@ public final class Services {
 
   void planSoon(WorldState service) {
     if (changed.isEmpty()) {
-      int ranks = state.services().stream().mapToInt(world -> world.shape().size()).sum();
       state.emit(
-          new Effect.StartDeadline(
-              new Deadline.Planning(WorldId.SYSTEM), PLANNING_DELAY.plusMillis(ranks / 10)));
+          new Effect.StartDeadline(new Deadline.Planning(WorldId.SYSTEM), planningDelay(state)));
     }
     changed.add(service.id());
+  }
+
+  static Duration planningDelay(MeshState state) {
+    int ranks = state.services().stream().mapToInt(world -> world.shape().size()).sum();
+    return PLANNING_DELAY.plusMillis(ranks / 10);
   }
 
   /**
    * Handles the expiry of {@link Deadline.Planning}. Also tells subscribers what the services wait
    * for.
    */
-  public void plan() {
+  public void plan(Instant now) {
     changed.forEach(id -> state.converging(id).ifPresent(world -> world.unpublished().status()));
     changed.clear();
-    moves.advance();
+    moves.advance(now);
     sendPlans();
   }
 
@@ -265,7 +273,10 @@ public final class Services {
     Map<HostNode, Effect.PlanServices> next = new LinkedHashMap<>();
     for (Map<HostNode, ServiceReport> hosts : state.hosts().declarations().values()) {
       for (HostNode host : hosts.keySet()) {
-        next.put(host, new Effect.PlanServices(host, new HashMap<>(), new HashSet<>()));
+        next.put(
+            host,
+            new Effect.PlanServices(
+                host, confirmations.numberFor(host), new HashMap<>(), new HashSet<>()));
       }
     }
     for (WorldState world : state.services()) {

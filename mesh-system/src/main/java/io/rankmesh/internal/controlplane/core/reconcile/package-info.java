@@ -5,6 +5,10 @@
  * {@code Reconciler} compares each changed rank with its goal, asks {@code Placement} for hosts,
  * and has {@code Launcher} stop and start procs. {@code ChangeTracker} decides the outcome of a
  * change.
+ *
+ * <p>{@code Services} creates the worlds of services. {@code ServiceMoves} moves their ranks to the
+ * hosts that {@code ServicePlacement} selects, after {@code Confirmations} from the hosts
+ * concerned.
  */
 @InternalApi
 package io.rankmesh.internal.controlplane.core.reconcile;

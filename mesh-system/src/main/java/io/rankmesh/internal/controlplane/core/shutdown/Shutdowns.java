@@ -45,7 +45,7 @@ import java.util.stream.Stream;
  *
  * <p>Each proc is asked to stop once, and each host whenever it reports, until it confirms the
  * stop. A world ends at its deadline even if hosts are silent. These hosts then stay in its {@link
- * UnconfirmedStop}.
+ * UnconfirmedStop}, as do the hosts on which a member of a service is stuck.
  *
  * <p>While the whole system stops, the state has a shutdown of the world {@code system}, which
  * waits for all hosts and completes last.
@@ -184,6 +184,11 @@ public final class Shutdowns {
   public void expectHost(ClusterNode node) {
     expectedHosts.add(node);
     state.shutdown(WorldId.SYSTEM).ifPresent(system -> system.awaitHost(node));
+  }
+
+  /** Returns whether a member has the host role, and has not announced itself yet. */
+  public boolean expects(ClusterNode node) {
+    return expectedHosts.contains(node);
   }
 
   /** Handles the announcement of a host, and stops the host if the whole system stops. */
@@ -337,7 +342,7 @@ public final class Shutdowns {
   public void hostReplied(Effect.StopRequest request, HostStopResult result) {
     ClusterNode node = request.host().clusterNode();
     for (WorldId world : state.unconfirmedStopsOn(node)) {
-      if (result.ignored().isEmpty()
+      if (result.confirmsStopOf(world)
           && request.covers(world, state.newestStoppedIncarnation(world))) {
         state.unconfirmedStop(world, state.unconfirmedStop(world).without(node));
       }
@@ -345,7 +350,7 @@ public final class Shutdowns {
     progressAll(
         shutdown -> {
           if (request.covers(shutdown.world(), shutdown.newestIncarnation())) {
-            shutdown.hostReplied(result);
+            shutdown.hostReplied(node, result);
           }
         });
   }
@@ -426,9 +431,9 @@ public final class Shutdowns {
     WorldSnapshot last = LastStates.of(shutdown, snapshots.apply(world));
     EndedWorld ended = EndedWorlds.of(last, shutdown.end(last.causes()));
     if (world.request().isPresent()) {
-      List<ClusterNode> silent = List.copyOf(shutdown.awaitedHosts());
       state.unconfirmedStop(
-          world.id(), new UnconfirmedStop(silent, gracePeriod, world.group().isHeld()));
+          world.id(),
+          new UnconfirmedStop(shutdown.unconfirmedHosts(), gracePeriod, world.group().isHeld()));
       state.emit(new Effect.Archive(new LastState(last)));
       state.ended().add(ended);
     }

@@ -72,15 +72,30 @@ public sealed interface Effect {
   /** Asks the host for a free port for the programs of this world. */
   record FindPort(HostNode host, WorldId world) implements HostRequest {}
 
-  /** Tells the host which ranks of services to prepare, and for which services it is ready. */
-  record PlanServices(HostNode host, Map<WorldId, RankSet> arriving, Set<WorldId> ready)
+  /**
+   * Tells the host which ranks of services to prepare, and for which services it is ready.
+   *
+   * @param number rises when the host should confirm its state
+   */
+  record PlanServices(
+      HostNode host, long number, Map<WorldId, RankSet> arriving, Set<WorldId> ready)
       implements Effect {}
 
   /** Notifies the host that no world uses it. */
   record RefuseHost(HostNode host, Refusal refusal) implements Effect {}
 
-  /** Asks the host to terminate procs that are being restarted, or have no goal. */
-  record TerminateProcs(HostNode host, ProcIncarnations procs) implements HostRequest {}
+  /**
+   * Asks the host to terminate procs that are being restarted, or have no goal.
+   *
+   * @param isImmediate whether the request is sent without waiting for the store, because the
+   *     reasons for it may not last
+   */
+  record TerminateProcs(HostNode host, ProcIncarnations procs, boolean isImmediate)
+      implements HostRequest {
+    public TerminateProcs(HostNode host, ProcIncarnations procs) {
+      this(host, procs, false);
+    }
+  }
 
   /**
    * Asks the proc to stop.
@@ -184,6 +199,12 @@ public sealed interface Effect {
      * WorldId#SYSTEM}.
      */
     record Switches(WorldId world) implements Deadline {}
+
+    /**
+     * The end of the wait for hosts to confirm their state before a switch. The world is {@link
+     * WorldId#SYSTEM}.
+     */
+    record Confirmations(WorldId world) implements Deadline {}
 
     /** The next round of planning for all services. The world is {@link WorldId#SYSTEM}. */
     record Planning(WorldId world) implements Deadline {}

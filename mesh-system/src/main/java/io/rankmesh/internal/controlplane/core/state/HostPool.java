@@ -12,8 +12,8 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -41,7 +41,7 @@ public final class HostPool {
   private final Map<ClusterNode, Instant> unreachable = new HashMap<>();
   private final Map<HostNode, String> faults = new LinkedHashMap<>();
   private final Map<HostNode, Boolean> drains = new LinkedHashMap<>();
-  private final Set<ClusterNode> leaving = new HashSet<>();
+  private final Set<ClusterNode> leaving = new LinkedHashSet<>();
   private final Map<WorldId, Map<HostNode, ServiceReport>> declarations = new TreeMap<>();
   private final NavigableSet<Entry> spare = new TreeSet<>(BY_LOAD);
 
@@ -132,10 +132,11 @@ public final class HostPool {
     change(node, () -> unreachable.remove(node));
   }
 
-  /** Forgets that a removed node was unreachable or leaving. */
+  /** Forgets the version of a removed node, and that it was unreachable or leaving. */
   public void forget(ClusterNode node) {
     reachable(node);
     leaving.remove(node);
+    versions.remove(node);
   }
 
   /** Marks a node as shutting down, even if its host has not announced itself yet. */
@@ -143,8 +144,9 @@ public final class HostPool {
     change(node, () -> leaving.add(node));
   }
 
-  public boolean isAnyNodeLeaving() {
-    return !leaving.isEmpty();
+  /** Returns a node that is shutting down in order. */
+  public Optional<ClusterNode> anyLeavingNode() {
+    return leaving.stream().findFirst();
   }
 
   /** Returns whether a host is being drained, or its node is shutting down. */

@@ -11,6 +11,7 @@ import java.time.Instant;
  * @param gracePeriod the grace period of a world that nobody has created
  * @param retry interval at which an expired deadline is checked again after a takeover, until hosts
  *     and procs have reported
+ * @param slowWrite how long a write of the state may wait before it counts as overdue
  * @param rebalanceDelay how long no host must have joined before services spread
  * @param processesPerHost how many procs of a world a host may run as separate processes
  * @param worldRetention how long a world is kept after all its programs have exited
@@ -24,6 +25,7 @@ public record Limits(
     Duration worldEviction,
     Duration gracePeriod,
     Duration retry,
+    Duration slowWrite,
     Duration rebalanceDelay,
     int processesPerHost,
     Duration worldRetention,

@@ -101,8 +101,12 @@ public record ServiceMembers(HostPool pool, WorldState world) {
   public boolean awaitsReplica(ProcSlot slot, Set<Integer> stopping) {
     return isServing(slot)
         && otherReplicas(slot).findAny().isPresent()
-        && otherReplicas(slot)
-            .noneMatch(other -> !stopping.contains(other.rank()) && isSteady(other));
+        && steadyReplicas(slot, stopping).findAny().isEmpty();
+  }
+
+  /** Returns the other replicas of a rank that serve, apart from those that are about to stop. */
+  public Stream<ProcSlot> steadyReplicas(ProcSlot slot, Set<Integer> stopping) {
+    return otherReplicas(slot).filter(other -> !stopping.contains(other.rank()) && isSteady(other));
   }
 
   /**
@@ -188,7 +192,7 @@ public record ServiceMembers(HostPool pool, WorldState world) {
         host.node(), RankSet.of(ranks), on(host).orElseThrow().failed().error());
   }
 
-  /** Lists the stuck members, the failed starts and the loads in progress, in that order. */
+  /** Lists the stuck members, the failed starts, the delayed moves and the loads, in that order. */
   public Stream<WorldCause> causes() {
     return Stream.of(
             slots().flatMap(slot -> whyStuck(slot).stream()),
@@ -201,6 +205,7 @@ public record ServiceMembers(HostPool pool, WorldState world) {
                                 report.failed().isBackingOff()
                                     || (!report.isReady() && isSuspect(host))))
                 .map(this::cannotStart),
+            world.delayedMoves().stream(),
             loading(slot -> slot.host().filter(any -> isLoading(slot)), /* isAhead= */ false),
             loading(this::awaitedPreparation, /* isAhead= */ true))
         .flatMap(causes -> causes);

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** One world that is being stopped: which procs and hosts were notified, and their replies. */
 public final class WorldShutdown {
@@ -36,6 +37,10 @@ public final class WorldShutdown {
   private final Map<ProcId, Incarnation> requested = new HashMap<>();
   private final Map<ProcId, ClusterNode> awaitedProcs = new TreeMap<>();
   private final Map<String, ClusterNode> awaitedHosts = new TreeMap<>();
+
+  /** The members of a service that ignore an interrupt, with their hosts. */
+  private final Map<ProcId, ClusterNode> stuck = new TreeMap<>();
+
   private final Set<MeshName> stopped = new LinkedHashSet<>();
   private final List<ActorId> actorsStopped = new ArrayList<>();
   private final List<ActorId> actorsAborted = new ArrayList<>();
@@ -135,6 +140,15 @@ public final class WorldShutdown {
     return Collections.unmodifiableCollection(awaitedHosts.values());
   }
 
+  /**
+   * Returns the hosts that may still run ranks: those that have not replied, or have stuck ones.
+   */
+  public List<ClusterNode> unconfirmedHosts() {
+    return Stream.concat(awaitedHosts.values().stream(), stuck.values().stream())
+        .distinct()
+        .toList();
+  }
+
   /** Handles a proc's reply. Replies from other incarnations are ignored. */
   public void procReplied(ProcStopResult result) {
     if (!result.incarnation().equals(requested.get(result.proc()))) {
@@ -168,8 +182,11 @@ public final class WorldShutdown {
     }
   }
 
-  public void hostReplied(HostStopResult result) {
+  public void hostReplied(ClusterNode host, HostStopResult result) {
     awaitedHosts.remove(result.node());
+    result.stuck().stream()
+        .filter(proc -> proc.world().equals(world))
+        .forEach(proc -> stuck.put(proc, host));
     for (ProcTermination end :
         result.each().filter(termination -> termination.proc().world().equals(world)).toList()) {
       ended.put(end.proc(), end);
@@ -181,6 +198,7 @@ public final class WorldShutdown {
   public void nodeGone(ClusterNode node) {
     awaitedHosts.values().removeIf(node::equals);
     awaitedProcs.values().removeIf(node::equals);
+    stuck.values().removeIf(node::equals);
   }
 
   public boolean isComplete() {
@@ -191,6 +209,11 @@ public final class WorldShutdown {
     List<String> unanswered = new ArrayList<>();
     awaitedProcs.forEach((proc, node) -> unanswered.add("proc " + proc + " on " + node));
     awaitedHosts.keySet().forEach(node -> unanswered.add("host on " + node));
+    stuck.forEach(
+        (proc, node) ->
+            unanswered.add(
+                "the member of %s on %s, which ignores an interrupt; the service starts again when its handler returns, or when you have restarted that node"
+                    .formatted(proc, node.address())));
     return new ShutdownReport(
         world.equals(WorldId.SYSTEM) ? List.of() : List.of(world),
         List.copyOf(stopped),

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.protocol.ServiceLayout;
@@ -48,6 +49,7 @@ public final class WorldState {
       new WorldRecord.Group(Optional.empty(), RestartCounts.NONE, false);
   private WorldStatus status = new WorldStatus.AwaitingCreation();
   private boolean hasBeenLive;
+  private List<WorldCause.MoveDelayed> delayedMoves = List.of();
   private Optional<Instant> evictionAt = Optional.empty();
   private Duration evictionTimeout = Duration.ZERO;
 
@@ -111,6 +113,18 @@ public final class WorldState {
 
   public ServiceMembers members() {
     return new ServiceMembers(mesh.hosts(), this);
+  }
+
+  /** Returns the moves of a service that the last round of planning has held back. */
+  public List<WorldCause.MoveDelayed> delayedMoves() {
+    return delayedMoves;
+  }
+
+  public void delayedMoves(List<WorldCause.MoveDelayed> next) {
+    if (!next.equals(delayedMoves)) {
+      delayedMoves = next;
+      unpublished.status();
+    }
   }
 
   public RestartBudget budget() {

@@ -1,0 +1,136 @@
+package io.rankmesh.internal.controlplane.simulation;
+
+import io.rankmesh.admin.WorldCause;
+import io.rankmesh.admin.WorldCause.MoveDelayed.Reason;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.topology.ProcId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Checks that each prepared value is closed once, and that services don't stall: while nothing
+ * disturbs the mesh, each move that waits has a cause, and each cause is true.
+ */
+final class ServiceChecker {
+  /** The time in which the control plane and the hosts agree, even after a lost message. */
+  private static final long CATCH_UP = Times.HOST_REPORT + 5_000;
+
+  private final Mesh mesh;
+  private final Set<List<?>> openValues = new HashSet<>();
+
+  /** Since when each problem has existed without a disturbance. */
+  private final Map<String, Long> problems = new HashMap<>();
+
+  ServiceChecker(Mesh mesh) {
+    this.mesh = mesh;
+  }
+
+  /** Called when a host begins to load a rank. */
+  void opened(SimulatedHost host, ProcId rank) {
+    check(openValues.add(List.of(host, rank)), "%s has two values for %s", host, rank);
+  }
+
+  void closed(SimulatedHost host, ProcId rank) {
+    check(openValues.remove(List.of(host, rank)), "%s closes the value of %s twice", host, rank);
+    check(
+        host.procs().stream().noneMatch(proc -> proc.id().equals(rank)),
+        "%s closes the value of %s, which a member uses",
+        host,
+        rank);
+  }
+
+  void tick() {
+    List<String> found =
+        mesh.singleton.isPresent() && mesh.cluster.isUndisturbed()
+            ? problems(mesh.singleton.current().orElseThrow()).toList()
+            : List.of();
+    problems.keySet().retainAll(found);
+    for (String problem : found) {
+      long since = problems.computeIfAbsent(problem, first -> mesh.clock.now());
+      if (mesh.clock.now() - since > CATCH_UP) {
+        List<WorldSnapshot> worlds = mesh.singleton.current().orElseThrow().snapshot();
+        check(false, "%s; %s", problem, worlds.stream().map(WorldSnapshot::problems).toList());
+      }
+    }
+  }
+
+  private Stream<String> problems(Plane plane) {
+    return Stream.of(staleLeaves(plane), unexplainedWaits(plane), leakedValues(plane))
+        .flatMap(some -> some);
+  }
+
+  private Stream<String> staleLeaves(Plane plane) {
+    return plane.state().hosts().anyLeavingNode().stream()
+        .filter(node -> !plane.sees(mesh.hosts.get(node.uid()).node))
+        .map(node -> "moves wait for the leave of " + node + ", which is gone");
+  }
+
+  /**
+   * Finds the members that should stop or move, and whose subscribers are not told why they don't.
+   */
+  private Stream<String> unexplainedWaits(Plane plane) {
+    MeshState state = plane.state();
+    return state.services().stream()
+        .flatMap(
+            world ->
+                world.ranks().all().stream()
+                    .filter(slot -> slot.state().isActive())
+                    .filter(
+                        slot ->
+                            world.goal().isOutdated(slot)
+                                || slot.host().filter(state.hosts()::isGivingUpRanks).isPresent()))
+        .filter(
+            slot ->
+                plane.publishedCauses(slot.proc().world()).stream()
+                    .noneMatch(cause -> explains(plane, cause, slot.proc())))
+        .map(slot -> slot.proc() + " waits to move or restart without a cause");
+  }
+
+  /** Returns whether a cause names a rank, and can be true while all members respond. */
+  private boolean explains(Plane plane, WorldCause cause, ProcId proc) {
+    int rank = proc.rank().value();
+    if (cause instanceof WorldCause.Loading load && load.isAhead() && load.ranks().contains(rank)) {
+      return hostsAt(plane, load.node()).anyMatch(host -> host.services.unused().contains(proc));
+    }
+    if (cause instanceof WorldCause.MoveDelayed delay && delay.ranks().contains(rank)) {
+      return delay.reason() == Reason.HOST_UNREACHABLE
+          ? hostsAt(plane, delay.node().orElseThrow()).anyMatch(host -> host.node.wasRemoved())
+          : delay.reason() != Reason.UNCONFIRMED;
+    }
+    return cause instanceof WorldCause.Omitted;
+  }
+
+  private Stream<SimulatedHost> hostsAt(Plane plane, String address) {
+    return mesh.hosts.values().stream()
+        .filter(host -> host.id.node().equals(address) && plane.sees(host.node));
+  }
+
+  /** Finds the prepared values that no member uses, and that no move or start is going to use. */
+  private Stream<String> leakedValues(Plane plane) {
+    return mesh.cluster.members().stream()
+        .flatMap(member -> Stream.ofNullable(mesh.hosts.get(member.node.id.uid())))
+        .flatMap(
+            host ->
+                host.services.unused().stream()
+                    .filter(rank -> !isNextHost(plane, host, rank))
+                    .map(rank -> host + " keeps a needless value of " + rank));
+  }
+
+  private static boolean isNextHost(Plane plane, SimulatedHost host, ProcId rank) {
+    return plane
+        .state()
+        .world(rank.world())
+        .flatMap(world -> world.hosts().next(rank.rank().value()))
+        .equals(Optional.of(host.id));
+  }
+
+  private void check(boolean holds, String format, Object... arguments) {
+    mesh.checker.check(holds, format, arguments);
+  }
+}
