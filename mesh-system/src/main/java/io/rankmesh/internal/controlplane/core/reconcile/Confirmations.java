@@ -53,12 +53,17 @@ final class Confirmations {
     ProcIncarnation member = new ProcIncarnation(slot.proc(), slot.incarnation());
     Request request =
         Optional.ofNullable(ofLastRound.get(member))
-            .filter(open -> open.hosts.containsAll(hosts) && now.isBefore(open.at.plus(maxAge())))
+            .filter(open -> open.hosts.containsAll(hosts) && isFresh(open, now))
             .orElseGet(() -> ask(hosts, now));
     ofThisRound.put(member, request);
     return hosts.stream()
         .filter(host -> !world.members().on(host, report -> report.plan().isAtLeast(request.plan)))
         .findFirst();
+  }
+
+  /** A step of the wall clock, in either direction, only causes another request. */
+  private boolean isFresh(Request request, Instant now) {
+    return Duration.between(request.at, now).abs().compareTo(maxAge()) < 0;
   }
 
   private Request ask(Set<HostNode> hosts, Instant now) {
