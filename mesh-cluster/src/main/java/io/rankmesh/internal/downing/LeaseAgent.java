@@ -16,6 +16,9 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
+import io.rankmesh.internal.downing.RemovalMargin.Count;
+import io.rankmesh.internal.downing.RemovalMargin.Report;
+import io.rankmesh.internal.downing.RemovalMargin.Terms;
 import io.rankmesh.internal.settings.DowningProviders;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.wire.TypedSelection;
@@ -75,8 +78,10 @@ final class LeaseAgent {
    * downed or unknown node gets no reply. A restarted recipient replies with {@link Exited}.
    *
    * @param extending whether the node asks for the right to extend its lease
+   * @param voters of how many nodes it needs a majority, at least
    */
-  record Confirm(String node, String recipient, long askedNs, boolean extending)
+  record Confirm(
+      String node, String recipient, long askedNs, boolean extending, Terms terms, Count voters)
       implements Command, ProtocolMessage {}
 
   /**
@@ -90,9 +95,17 @@ final class LeaseAgent {
       Confirm request,
       String sender,
       LeaseSettings settings,
+      Terms terms,
       boolean renews,
       List<String> lostControlPlane)
       implements Command, ProtocolMessage {}
+
+  /**
+   * Tells the control plane nodes of an application's cluster which leases of lost hosts the sender
+   * has confirmed. Sent in every round while their ranks may be waited for, so that it also reaches
+   * nodes that join. There is no reply. A repetition has no effect, and a loss lengthens the wait.
+   */
+  record HostsLost(String sender, List<Report> reports) implements Command, ProtocolMessage {}
 
   /**
    * Tells the members that a host is shutting down, and that all its ranks have stopped. If this
@@ -179,6 +192,7 @@ final class LeaseAgent {
         .onMessage(Exiting.class, this::onExiting)
         .onMessage(Confirm.class, this::onConfirm)
         .onMessage(Confirmed.class, this::onConfirmed)
+        .onMessage(HostsLost.class, this::onHostsLost)
         .onMessage(Released.class, this::onReleased)
         .onMessage(Exited.class, this::onExited)
         .build();
@@ -204,6 +218,7 @@ final class LeaseAgent {
     view = ClusterView.of(state);
     lease.see(view.members(), ledger.exited(), System.nanoTime());
     ledger.see(view.members());
+    margin.see(view.members(), view.notDown().keySet(), AwakeClock.nanos());
   }
 
   private Behavior<Command> onNextRound() {
@@ -214,7 +229,7 @@ final class LeaseAgent {
     missed.keySet().retainAll(asked);
     replies.keySet().retainAll(asked);
     asked.forEach(node -> missed.merge(node, 1, Integer::sum));
-
+    reportLostHosts();
     releasedNs.values().removeIf(at -> System.nanoTime() - at > settings.outage().toNanos());
     return publish();
   }
@@ -239,10 +254,13 @@ final class LeaseAgent {
       return Behaviors.same();
     }
     ClusterView before = view;
+    Count voters = margin.voters();
     see(state);
     long nowNs = System.nanoTime();
     if (!view.equals(before) && (!lease.isHeld(nowNs) || lease.needsHosts(nowNs))) {
       ask(); // a host whose renewal is overdue need not wait for the next round
+    } else if (!isStandalone && !margin.voters().equals(voters)) {
+      ask(); // with outdated voters, the ranks of this host would wait longer after a crash
     }
     return publish();
   }
@@ -278,9 +296,29 @@ final class LeaseAgent {
       asked.addAll(view.members().names(node -> !view.notDown().containsKey(node.name())));
     }
     asked.removeIf(node -> node.equals(self) || ledger.hasExited(node));
-    asked.forEach(
-        node -> send(system, ClusterView.address(node), new Confirm(self, node, nowNs, extending)));
+    Count voters = margin.voters();
+    for (String node : asked) {
+      Confirm request = new Confirm(self, node, nowNs, extending, margin.terms(), voters);
+      send(system, ClusterView.address(node), request);
+    }
     return asked;
+  }
+
+  private void reportLostHosts() {
+    List<Report> reports =
+        margin.reports(AwakeClock.nanos()).stream()
+            .filter(report -> !releasedNs.containsKey(report.host()))
+            .toList();
+    if (isMember() && !reports.isEmpty()) {
+      view.members()
+          .names(node -> node.isControlPlane() && !node.name().equals(self))
+          .forEach(node -> send(system, ClusterView.address(node), new HostsLost(self, reports)));
+    }
+  }
+
+  private Behavior<Command> onHostsLost(HostsLost lost) {
+    lost.reports.forEach(report -> margin.reported(lost.sender, report, AwakeClock.nanos()));
+    return Behaviors.same();
   }
 
   private Behavior<Command> onConfirm(Confirm request) {
@@ -293,8 +331,11 @@ final class LeaseAgent {
           missed.keySet().stream()
               .filter(node -> isLost(node) && view.members().controlPlane().contains(node))
               .toList();
-      margin.confirmed(request.node, AwakeClock.nanos());
-      send(system, sender, new Confirmed(request, self, settings, renews(), lostControlPlane));
+      margin.confirmed(request.node, request.terms, request.voters, AwakeClock.nanos());
+      send(
+          system,
+          sender,
+          new Confirmed(request, self, settings, margin.terms(), renews(), lostControlPlane));
     }
     return Behaviors.same();
   }
@@ -304,6 +345,7 @@ final class LeaseAgent {
     Member sender = view.notDown().get(reply.sender);
     if (sender != null && reply.request.node.equals(self)) {
       missed.put(reply.sender, 0);
+      margin.heard(reply.sender, reply.terms, AwakeClock.nanos());
       if (ClusterView.isControlPlane(sender)) {
         replies.put(reply.sender, reply);
       }

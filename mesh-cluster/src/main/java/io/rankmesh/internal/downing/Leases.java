@@ -77,13 +77,13 @@ public final class Leases implements Extension, HostLease {
     this.cluster = Cluster.get(system);
     this.self = ClusterView.name(cluster.selfUniqueAddress());
     this.settings = LeaseSettings.from(system.settings().config());
+    Duration ofResolver =
+        DowningProviders.isOfMesh(system.settings().config())
+            ? Duration.ZERO
+            : DurationConverters.toJava(cluster.downingProvider().downRemovalMargin());
     this.margin =
         new RemovalMargin(
-            DowningProviders.isOfMesh(system.settings().config())
-                ? Duration.ZERO
-                : DurationConverters.toJava(cluster.downingProvider().downRemovalMargin()),
-            settings.expiry(),
-            AwakeClock.nanos());
+            self, new RemovalMargin.Terms(ofResolver, settings.expiry()), AwakeClock.nanos());
     this.agent =
         system.systemActorOf(
             LeaseAgent.create(settings, margin, this::isServing, this::update),
@@ -171,11 +171,20 @@ public final class Leases implements Extension, HostLease {
   }
 
   /**
-   * Returns how much longer a host that this cluster has removed may run local procs. Empty without
-   * a split brain resolver; they then stop only with the host's lease.
+   * Returns how much longer a host that this cluster has removed may run local procs, by what this
+   * node knows so far. Empty without a split brain resolver; they then stop only with the host's
+   * lease.
    */
-  public Optional<Duration> timeOfLocalProcs(ClusterNode host) {
-    return margin.left(ClusterView.name(host), AwakeClock.nanos());
+  public Optional<ReplacementWait> timeOfLocalProcs(ClusterNode host) {
+    return margin.untilLocalProcsStopped(ClusterView.name(host), AwakeClock.nanos());
+  }
+
+  /**
+   * Returns how much longer a host that this cluster has removed may run any proc, by the longest
+   * settings that this node has heard of. Zero without a split brain resolver.
+   */
+  public Duration timeOfProcs(ClusterNode host) {
+    return margin.untilProcsStopped(ClusterView.name(host), AwakeClock.nanos());
   }
 
   @Override
@@ -223,6 +232,10 @@ public final class Leases implements Extension, HostLease {
 
   boolean isServing() {
     return isServing;
+  }
+
+  RemovalMargin margin() {
+    return margin;
   }
 
   State state() {

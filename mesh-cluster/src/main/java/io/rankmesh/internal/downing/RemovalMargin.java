@@ -1,42 +1,207 @@
 package io.rankmesh.internal.downing;
 
+import io.rankmesh.internal.downing.Members.Node;
+import io.rankmesh.internal.downing.Members.Status;
+import io.rankmesh.internal.downing.ReplacementWait.Cause;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
- * Decides when the local procs and the control plane of a removed node have stopped, in a cluster
- * with Akka's split brain resolver (docs/adr/0008). The resolver stops the ActorSystem of such a
- * host within its removal margin. A paused host can't stop, so the lease that this node has last
- * confirmed must also have expired. Times are monotonic, in nanoseconds. Thread-safe.
+ * Decides when the ranks and the control plane of a removed node have stopped, in a cluster with
+ * Akka's split brain resolver (docs/adr/0008). Times are monotonic, in nanoseconds. Thread-safe.
+ *
+ * <p>The resolver stops a removed host within its removal margin. A paused host can't stop, so its
+ * lease must also have expired. Each node that sees a host downed therefore sends a {@link Report}
+ * of the last lease that it has confirmed. If the nodes that have not reported are too few to renew
+ * a lease, the reports cover every lease of the host. Otherwise those nodes may have renewed it
+ * until the end of the margin, and a whole lease must pass after that.
  */
 final class RemovalMargin {
-  private final Duration margin;
-  private final Duration leaseExpiry;
-  private final long startedNs;
+  private final String self;
+  private final Terms own;
+  private final Map<String, Peer> peers = new HashMap<>();
+  private Members members = new Members(List.of());
+
+  private Count voters = Count.NONE;
+
+  /** The most voters that this node can account for: the members, once it is up itself. */
+  private Count knownVoters = Count.NONE;
+
+  /** How many nodes this one has seen exit or disappear. */
+  private Count departures = Count.NONE;
+
   private long takeoverNs;
   private long hostsStoppedNs;
-  private final Map<String, Long> confirmedNs = new HashMap<>();
-  private final Map<String, Long> removedNs = new HashMap<>();
 
   /**
-   * @param margin Akka's {@code down-removal-margin}
-   * @param leaseExpiry how long a host may run ranks after a renewal of its lease
+   * The settings of a node that decide how long it may act after its removal. They differ between
+   * nodes during a rolling change of {@code stable-after}.
+   *
+   * @param margin Akka's {@code down-removal-margin}; zero without a resolver
+   * @param expiry how long the node may run ranks after a renewal of its lease
    */
-  RemovalMargin(Duration margin, Duration leaseExpiry, long nowNs) {
-    this.margin = margin;
-    this.leaseExpiry = leaseExpiry;
-    this.startedNs = nowNs;
+  record Terms(Duration margin, Duration expiry) {
+    Terms atLeast(Terms other) {
+      return new Terms(max(margin, other.margin), max(expiry, other.expiry));
+    }
+
+    Duration sum() {
+      return margin.plus(expiry);
+    }
+  }
+
+  /** A number of control plane nodes, which grant leases, and of hosts, which extend them. */
+  record Count(int controlPlane, int hosts) {
+    static final Count NONE = new Count(0, 0);
+
+    static Count of(List<Node> nodes, Predicate<Node> filter) {
+      return new Count(
+          (int) nodes.stream().filter(filter.and(Node::isControlPlane)).count(),
+          (int) nodes.stream().filter(filter.and(Node::isHost)).count());
+    }
+
+    Count plus(Count other) {
+      return new Count(controlPlane + other.controlPlane, hosts + other.hosts);
+    }
+
+    Count minus(Count other) {
+      return new Count(controlPlane - other.controlPlane, hosts - other.hosts);
+    }
+
+    boolean isAtMost(Count other) {
+      return controlPlane <= other.controlPlane && hosts <= other.hosts;
+    }
+  }
+
+  /**
+   * What a node knows about a host that it has seen downed or removed, and will never confirm
+   * again.
+   *
+   * @param leaseLeft how much longer the host may run ranks under a lease that the node confirmed
+   * @param terms the longest terms of the members at that time, as far as the node knows them
+   */
+  record Report(String host, Duration leaseLeft, Terms terms) {}
+
+  /**
+   * The last request of a host that this node has confirmed.
+   *
+   * @param voters of how many nodes the host then needed a majority, at least
+   * @param departures the value of {@link #departures} at that time
+   */
+  private record Confirmation(long leaseEndNs, Count voters, Count departures) {}
+
+  /**
+   * The nodes that may have confirmed a host since this node last did, up to the host's downing.
+   *
+   * @param remaining those that were still members at the downing
+   * @param departed how many others there were
+   */
+  private record Witnesses(List<Node> remaining, Count departed) {}
+
+  /** What this node knows about another, or about itself. */
+  private static final class Peer {
+    /** When the leases that each reporting node has confirmed end. */
+    final Map<String, Long> leaseEndsNs = new HashMap<>();
+
+    Terms terms;
+    long mentionedNs;
+    Optional<Confirmation> confirmation = Optional.empty();
+    Optional<Witnesses> witnesses = Optional.empty();
+    Optional<Long> removedNs = Optional.empty();
+
+    Peer(Terms terms) {
+      this.terms = terms;
+    }
+  }
+
+  RemovalMargin(String self, Terms own, long nowNs) {
+    this.self = self;
+    this.own = own;
     this.takeoverNs = nowNs;
     this.hostsStoppedNs = nowNs;
   }
 
-  /** Records that this node has confirmed the lease of a host. */
-  synchronized void confirmed(String host, long nowNs) {
-    confirmedNs.put(host, nowNs);
+  Terms terms() {
+    return own;
+  }
+
+  /**
+   * Returns of how many nodes this host needs a majority for a lease, at least. That is none until
+   * it is up, because Akka removes other members without waiting for a joining one to notice.
+   */
+  synchronized Count voters() {
+    return voters;
+  }
+
+  /** Records the terms that another node has stated. */
+  synchronized void heard(String node, Terms terms, long nowNs) {
+    Peer peer = peer(node, nowNs);
+    peer.terms = peer.terms.atLeast(terms);
+  }
+
+  /** Records that this node has confirmed a host, which has stated its terms and its voters. */
+  synchronized void confirmed(String host, Terms terms, Count voters, long nowNs) {
+    heard(host, terms, nowNs);
+    long leaseEndNs = nowNs + terms.expiry.toNanos();
+    // A host with more voters counts on nodes that this one does not know, and would not wait for.
+    Count checked = voters.isAtMost(knownVoters) ? voters : Count.NONE;
+    peer(host, nowNs).confirmation = Optional.of(new Confirmation(leaseEndNs, checked, departures));
+  }
+
+  /**
+   * Updates the members. From now on, this node must confirm only those that are {@code notDown}.
+   */
+  synchronized void see(Members next, Set<String> notDown, long nowNs) {
+    List<Node> remaining = next.nodes().stream().filter(RemovalMargin::counts).toList();
+    Set<String> names = next.names(RemovalMargin::counts);
+    departures =
+        departures.plus(Count.of(members.nodes(), it -> counts(it) && !names.contains(it.name())));
+    List<Node> known = new ArrayList<>(members.nodes());
+    known.addAll(next.nodes());
+    Terms longest = longest(known, nowNs);
+    for (Node node : known) {
+      Peer peer = peer(node.name(), nowNs);
+      if (node.isHost() && !notDown.contains(node.name()) && peer.witnesses.isEmpty()) {
+        Count before = peer.confirmation.map(Confirmation::departures).orElse(departures);
+        peer.witnesses = Optional.of(new Witnesses(remaining, departures.minus(before)));
+        reported(self, new Report(node.name(), confirmedLeft(peer, nowNs), longest), nowNs);
+      }
+    }
+    members = next;
+    boolean isAdmitted = next.admitted().contains(self);
+    Predicate<Node> isVoter = node -> Members.isUp(node) || node.name().equals(self);
+    voters = Count.of(remaining, isVoter.and(node -> isAdmitted));
+    knownVoters = Count.of(remaining, node -> isAdmitted);
+    peers.values().removeIf(peer -> nowNs - peer.mentionedNs > 2 * peer.terms.sum().toNanos());
+  }
+
+  private static boolean counts(Node node) {
+    return node.status() != Status.EXITING;
+  }
+
+  /** Returns this node's reports of the lost hosts whose ranks may still be waited for. */
+  synchronized List<Report> reports(long nowNs) {
+    List<Report> reports = new ArrayList<>();
+    peers.forEach(
+        (host, peer) -> {
+          if (peer.witnesses.isPresent() && !untilAllStopped(peer, nowNs).isZero()) {
+            reports.add(new Report(host, confirmedLeft(peer, nowNs), peer.terms));
+          }
+        });
+    return reports;
+  }
+
+  /** Records the report of a node. Its delay only lengthens the wait. */
+  synchronized void reported(String sender, Report report, long nowNs) {
+    heard(report.host, report.terms, nowNs);
+    peer(report.host, nowNs).leaseEndsNs.putIfAbsent(sender, nowNs + report.leaseLeft.toNanos());
   }
 
   /**
@@ -44,42 +209,113 @@ final class RemovalMargin {
    * the whole margin again.
    */
   synchronized void removed(String node, long nowNs) {
-    long keptNs = margin.plus(leaseExpiry).multipliedBy(2).toNanos();
-    confirmedNs.values().removeIf(at -> nowNs - at > keptNs);
-    removedNs.values().removeIf(at -> nowNs - at > keptNs);
-    removedNs.putIfAbsent(node, nowNs);
+    Peer peer = peer(node, nowNs);
+    peer.removedNs = peer.removedNs.or(() -> Optional.of(nowNs));
   }
 
   /** Records that a node that may run the control plane is downed. */
   synchronized void predecessorDowned(long nowNs) {
-    takeoverNs = nowNs + margin.toNanos();
+    takeoverNs = later(takeoverNs, nowNs + longest(members.nodes(), nowNs).margin.toNanos());
   }
 
-  /** Records that a host is downed. Another node may just have renewed its lease. */
+  /** Records that a host is downed. The other lost nodes may still be renewing its lease. */
   synchronized void hostDowned(long nowNs) {
-    if (!margin.isZero()) {
-      hostsStoppedNs = nowNs + Math.max(margin.toNanos(), leaseExpiry.toNanos());
-    }
+    hostsStoppedNs = later(hostsStoppedNs, nowNs + longest(members.nodes(), nowNs).sum().toNanos());
   }
 
   /** Returns how much longer any downed host may run local procs. */
   synchronized Duration untilHostsStopped(long nowNs) {
-    return Duration.ofNanos(Math.max(0, hostsStoppedNs - nowNs));
+    return hasResolver() ? until(hostsStoppedNs, nowNs) : Duration.ZERO;
   }
 
   /** Returns how much longer a control plane may run on a downed node. */
   synchronized Duration untilTakeover(long nowNs) {
-    return Duration.ofNanos(Math.max(0, takeoverNs - nowNs));
+    return until(takeoverNs, nowNs);
+  }
+
+  /**
+   * Returns how much longer any proc of a removed host may run; zero if this node knows nothing of
+   * the host, or the cluster has no margin to rely on.
+   */
+  synchronized Duration untilProcsStopped(String host, long nowNs) {
+    return peers.containsKey(host) ? untilAllStopped(peer(host, nowNs), nowNs) : Duration.ZERO;
   }
 
   /**
    * Returns how much longer the local procs of a removed host may run; empty if the cluster has no
-   * margin to rely on.
+   * margin to rely on. Later reports can change the result in either direction. If this node has
+   * not seen the removal, the wait begins with the first call.
    */
-  synchronized Optional<Duration> left(String host, long nowNs) {
-    Duration ofMargin = margin.minusNanos(nowNs - removedNs.getOrDefault(host, nowNs));
-    Duration ofLease = leaseExpiry.minusNanos(nowNs - confirmedNs.getOrDefault(host, startedNs));
-    return Optional.of(Collections.max(List.of(Duration.ZERO, ofMargin, ofLease)))
-        .filter(any -> !margin.isZero());
+  synchronized Optional<ReplacementWait> untilLocalProcsStopped(String host, long nowNs) {
+    if (!hasResolver()) {
+      return Optional.empty();
+    }
+    removed(host, nowNs);
+    Peer peer = peer(host, nowNs);
+    Duration ofMargin = afterRemoval(peer, peer.terms.margin, nowNs);
+    boolean isCovered = reportsCoverAllLeases(peer);
+    Duration ofLease =
+        isCovered
+            ? until(peer.leaseEndsNs.values().stream().reduce(nowNs, RemovalMargin::later), nowNs)
+            : untilAllStopped(peer, nowNs);
+    Cause cause = isCovered ? Cause.CONFIRMED_LEASE : Cause.UNKNOWN_LEASE;
+    return Optional.of(
+        new ReplacementWait(max(ofMargin, ofLease), ofMargin.isZero() ? cause : Cause.MARGIN));
+  }
+
+  /**
+   * Returns whether each majority that the host could have found includes a node that has reported.
+   * That is so if the silent nodes do not outnumber its other voters. A voter that is leaving does
+   * not count among those, because the host may have seen it exit.
+   */
+  private static boolean reportsCoverAllLeases(Peer host) {
+    Count voters = host.confirmation.map(Confirmation::voters).orElse(Count.NONE);
+    if (voters.equals(Count.NONE) || host.witnesses.isEmpty()) {
+      return false;
+    }
+    Witnesses witnesses = host.witnesses.get();
+    Predicate<Node> hasReported = node -> host.leaseEndsNs.containsKey(node.name());
+    Count silent = Count.of(witnesses.remaining, hasReported.negate()).plus(witnesses.departed);
+    Count leaving =
+        Count.of(witnesses.remaining, hasReported.and(node -> node.status() == Status.LEAVING));
+    return silent.isAtMost(voters.minus(silent).minus(leaving));
+  }
+
+  private Duration untilAllStopped(Peer host, long nowNs) {
+    return hasResolver() ? afterRemoval(host, host.terms.sum(), nowNs) : Duration.ZERO;
+  }
+
+  private boolean hasResolver() {
+    return !own.margin.isZero();
+  }
+
+  private Terms longest(List<Node> nodes, long nowNs) {
+    return nodes.stream().map(node -> peer(node.name(), nowNs).terms).reduce(own, Terms::atLeast);
+  }
+
+  private Peer peer(String node, long nowNs) {
+    Peer peer = peers.computeIfAbsent(node, first -> new Peer(own));
+    peer.mentionedNs = nowNs;
+    return peer;
+  }
+
+  private static Duration confirmedLeft(Peer host, long nowNs) {
+    return until(host.confirmation.map(Confirmation::leaseEndNs).orElse(nowNs), nowNs);
+  }
+
+  private static Duration afterRemoval(Peer node, Duration wait, long nowNs) {
+    return until(node.removedNs.orElse(nowNs) + wait.toNanos(), nowNs);
+  }
+
+  private static Duration until(long endNs, long nowNs) {
+    return Duration.ofNanos(Math.max(0, endNs - nowNs));
+  }
+
+  private static long later(long aNs, long bNs) {
+    return aNs - bNs > 0 ? aNs : bNs;
+  }
+
+  private static Duration max(Duration a, Duration b) {
+    return Collections.max(List.of(a, b));
   }
 }

@@ -23,6 +23,7 @@ import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.downing.LeaseSettings;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.downing.ProcessProbe;
+import io.rankmesh.internal.downing.ReplacementWait;
 import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.internal.protocol.MessageAdapters;
 import io.rankmesh.internal.time.Timers;
@@ -31,6 +32,7 @@ import io.rankmesh.topology.ProcAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -64,6 +66,9 @@ final class MembershipFeed {
   /** Hosts that are down or removed, and may still be running ranks. */
   private final Map<ClusterNode, ProcessProbe> lost = new HashMap<>();
 
+  /** Those of them that are removed and may still run local procs, with the latest cause. */
+  private final Map<ClusterNode, ReplacementWait.Cause> withLocalProcs = new HashMap<>();
+
   sealed interface Command {}
 
   private record InitialState(CurrentClusterState state) implements Command {}
@@ -75,8 +80,6 @@ final class MembershipFeed {
   private record Check() implements Command {}
 
   private record Expired(ClusterNode host) implements Command {}
-
-  private record MarginOver(ClusterNode host) implements Command {}
 
   private MembershipFeed(
       ActorContext<Command> context, Timers<Command> timers, ActorRef<MembershipEvent> subscriber) {
@@ -118,9 +121,7 @@ final class MembershipFeed {
         .onMessage(MemberChanged.class, changed -> onMember(changed.event().member()))
         .onMessage(ReachabilityChanged.class, changed -> onReachability(changed.event()))
         .onMessage(Check.class, check -> onCheck())
-        .onMessage(Expired.class, expired -> stopped(expired.host::equals))
-        .onMessage(
-            MarginOver.class, over -> report(new MembershipEvent.LocalProcsLost(over.host())))
+        .onMessage(Expired.class, expired -> onExpired(expired.host))
         .onSignal(Terminated.class, signal -> Behaviors.stopped())
         .build();
   }
@@ -190,7 +191,7 @@ final class MembershipFeed {
     lost.computeIfAbsent(
         host, first -> ProcessProbe.of(AddressFromURIString.parse(host.address())));
     leaseLeft.ifPresent(left -> timers.startSingleTimer(new Expired(host), left));
-    onCheck();
+    checkExits();
     if (lost.containsKey(host)) {
       leases.await(lost.keySet());
       leaseLeft.ifPresent(left -> logWait(host, left));
@@ -205,12 +206,16 @@ final class MembershipFeed {
    * @param isRemoved false if the host belongs to a former cluster
    */
   private Behavior<Command> loseFormerMember(ClusterNode host, boolean isRemoved) {
-    if (isRemoved) {
-      leases
-          .timeOfLocalProcs(host)
-          .ifPresent(left -> timers.startSingleTimer(new MarginOver(host), left));
+    if (isRemoved && leases.timeOfLocalProcs(host).isPresent()) {
+      withLocalProcs.put(host, ReplacementWait.Cause.MARGIN);
     }
     return lose(host, Optional.of(settings.afterLoss(isRemoved).plus(margin)));
+  }
+
+  /** Ends the wait for a host, unless it or another node had longer settings than this one. */
+  private Behavior<Command> onExpired(ClusterNode host) {
+    Duration left = leases.timeOfProcs(host);
+    return left.isZero() ? stopped(host::equals) : lose(host, Optional.of(left));
   }
 
   private void logWait(ClusterNode host, Duration left) {
@@ -224,11 +229,31 @@ final class MembershipFeed {
   }
 
   private Behavior<Command> onCheck() {
+    checkExits();
+    for (ClusterNode host : List.copyOf(withLocalProcs.keySet())) {
+      leases.timeOfLocalProcs(host).ifPresent(wait -> checkLocalProcs(host, wait));
+    }
+    return Behaviors.same();
+  }
+
+  private void checkExits() {
     stopped(host -> leases.isReleased(host) || requireNonNull(lost.get(host)).hasExited());
     if (!lost.isEmpty()) {
       timers.startSingleTimer(new Check(), INTERVAL);
     }
-    return Behaviors.same();
+  }
+
+  private void checkLocalProcs(ClusterNode host, ReplacementWait wait) {
+    if (wait.left().isZero()) {
+      withLocalProcs.remove(host);
+      report(new MembershipEvent.LocalProcsLost(host));
+    } else if (withLocalProcs.put(host, wait.cause()) != wait.cause()) {
+      LOG.info(
+          "system: the local procs of the host {} wait for another {} s, because {}",
+          host.address(),
+          wait.left().toSeconds(),
+          wait.cause().text());
+    }
   }
 
   private Behavior<Command> stopped(Predicate<ClusterNode> hasStopped) {
@@ -236,7 +261,7 @@ final class MembershipFeed {
       lost.remove(host);
       leases.await(lost.keySet());
       timers.cancel(new Expired(host));
-      timers.cancel(new MarginOver(host));
+      withLocalProcs.remove(host);
       report(new NodeRemoved(host));
     }
     return Behaviors.same();

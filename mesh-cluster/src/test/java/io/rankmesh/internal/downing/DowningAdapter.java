@@ -40,7 +40,8 @@ public final class DowningAdapter {
 
   public DowningAdapter(String self, Duration stableAfter, LeaseSettings settings, long nowNs) {
     this.self = self;
-    this.margin = new RemovalMargin(stableAfter, settings.expiry(), nowNs);
+    this.margin =
+        new RemovalMargin(self, new RemovalMargin.Terms(stableAfter, settings.expiry()), nowNs);
     this.ledger = new LeaseLedger(self);
     this.strategy = new DowningStrategy(self, stableAfter, settings);
     this.lease = new LeaseExpiry(self, settings, nowNs);
@@ -100,6 +101,16 @@ public final class DowningAdapter {
   /** Returns whether a running node believes that any host may extend its lease. */
   public static boolean knowsExtendingHost(ActorSystem<?> node) {
     return !Leases.get(node).state().extending().isEmpty();
+  }
+
+  /** Returns whether a running control plane node grants leases. */
+  public static boolean grantsLeases(ActorSystem<?> node) {
+    return Leases.get(node).isServing();
+  }
+
+  /** Returns how many members the agent of a running node does not see as down. */
+  public static int membersSeenBy(ActorSystem<?> node) {
+    return Leases.get(node).state().members().size();
   }
 
   public boolean ask(boolean hasRanks, long nowNs) {

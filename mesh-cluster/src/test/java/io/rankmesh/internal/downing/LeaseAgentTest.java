@@ -15,6 +15,8 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.downing.LeaseAgent.Command;
 import io.rankmesh.internal.downing.LeaseAgent.Confirm;
 import io.rankmesh.internal.downing.LeaseAgent.Confirmed;
+import io.rankmesh.internal.downing.RemovalMargin.Count;
+import io.rankmesh.internal.downing.RemovalMargin.Terms;
 import io.rankmesh.internal.launch.NodeConfig;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.protocol.host.ClusterNode;
@@ -34,7 +36,8 @@ import scala.collection.immutable.TreeSet;
 
 /** Tests a second agent on a sole control plane node. Only the test confirms its lease. */
 class LeaseAgentTest {
-  private final RemovalMargin margin = new RemovalMargin(Duration.ZERO, Duration.ZERO, 0);
+  private static final Terms TERMS = new Terms(Duration.ZERO, Duration.ZERO);
+  private final RemovalMargin margin = new RemovalMargin(self, TERMS, 0);
 
   private static final LeaseSettings SETTINGS =
       new LeaseSettings(Duration.ofHours(1), Duration.ofHours(2), 1);
@@ -65,8 +68,7 @@ class LeaseAgentTest {
     state();
     long askedNs = System.nanoTime();
 
-    agent.tell(
-        new Confirmed(new Confirm(self, self, askedNs, true), self, SETTINGS, true, List.of()));
+    agent.tell(new Confirmed(confirm(self, self, askedNs), self, SETTINGS, TERMS, true, List.of()));
 
     assertThat(state().expiryNs()).isEqualTo(askedNs + SETTINGS.duration().toNanos());
   }
@@ -79,10 +81,9 @@ class LeaseAgentTest {
     long askedNs = System.nanoTime();
 
     agent.tell(
-        new Confirmed(
-            new Confirm(predecessor, self, askedNs, true), self, SETTINGS, true, List.of()));
+        new Confirmed(confirm(predecessor, self, askedNs), self, SETTINGS, TERMS, true, List.of()));
     agent.tell(
-        new Confirmed(new Confirm(self, self, askedNs, true), self, SETTINGS, false, List.of()));
+        new Confirmed(confirm(self, self, askedNs), self, SETTINGS, TERMS, false, List.of()));
 
     assertThat(state().expiryNs() - System.nanoTime()).isNotPositive();
   }
@@ -102,8 +103,8 @@ class LeaseAgentTest {
               Props.empty());
       String host = ClusterView.name(new ClusterNode(removed.system().address().toString(), 1));
 
-      agent.tell(new Confirm(host, self, 0, true));
-      agent.tell(new Confirm(host, "predecessor", 0, true));
+      agent.tell(confirm(host, self, 0));
+      agent.tell(confirm(host, "predecessor", 0));
 
       replies.expectMessage(new LeaseAgent.Exited("predecessor"));
     } finally {
@@ -125,8 +126,7 @@ class LeaseAgentTest {
     LeaseSettings shorter = new LeaseSettings(Duration.ofMinutes(30), SETTINGS.outage(), 1);
     long askedNs = System.nanoTime();
 
-    agent.tell(
-        new Confirmed(new Confirm(self, self, askedNs, true), self, shorter, true, List.of()));
+    agent.tell(new Confirmed(confirm(self, self, askedNs), self, shorter, TERMS, true, List.of()));
 
     assertThat(state().expiryNs()).isEqualTo(askedNs + shorter.duration().toNanos());
   }
@@ -190,14 +190,18 @@ class LeaseAgentTest {
         .containsExactly(Members.Status.EXITING);
   }
 
+  private static Confirm confirm(String node, String recipient, long askedNs) {
+    return new Confirm(node, recipient, askedNs, true, TERMS, Count.NONE);
+  }
+
   /** Sends a request in the name of the node's own agent, and returns the effect of the reply. */
   private static boolean renewsTheLeaseOfItsNode(ActorRef<Command> node) {
     Leases leases = Leases.get(kit.system());
     Waiting.until("the node's own agent", () -> leases.state().members().contains(self));
     long askedNs = leases.state().expiryNs() + Duration.ofDays(1).toNanos();
     String marker = UUID.randomUUID().toString();
-    node.tell(new Confirm(self, self, askedNs, true));
-    node.tell(new Confirm(self, marker, askedNs, true));
+    node.tell(confirm(self, self, askedNs));
+    node.tell(confirm(self, marker, askedNs));
     Waiting.until("both replies", () -> leases.state().released().contains(marker));
     return leases.state().expiryNs() - askedNs > 0;
   }

@@ -1,62 +1,192 @@
 package io.rankmesh.internal.downing;
 
+import static io.rankmesh.internal.downing.Clusters.seconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.internal.downing.RemovalMargin.Count;
+import io.rankmesh.internal.downing.RemovalMargin.Report;
+import io.rankmesh.internal.downing.RemovalMargin.Terms;
+import io.rankmesh.internal.downing.ReplacementWait.Cause;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
+/** The node sh1 waits for sh3. {@link ExhaustiveEmbeddedSafetyTest} checks all other clusters. */
 class RemovalMarginTest {
-  private final RemovalMargin margin =
-      new RemovalMargin(Duration.ofNanos(20), Duration.ofNanos(25), 0);
+  private static final Terms OWN = terms(20, 48);
+  private static final Terms LONG = terms(60, 125);
+
+  private final RemovalMargin margin = new RemovalMargin("sh1", OWN, 0);
 
   @Test
   void theMarginOfACrashedHostCountsFromItsRemoval() {
-    margin.confirmed("a", 100);
-    assertThat(margin.left("a", 124)).contains(Duration.ofNanos(20));
+    loseTheThirdNode(OWN);
+    margin.reported("sh2", new Report("sh3", Duration.ZERO, OWN), seconds(25));
+    margin.removed("sh3", seconds(30));
 
-    margin.removed("a", 124);
-    margin.removed("b", 130);
-
-    assertThat(margin.left("a", 140)).contains(Duration.ofNanos(4));
-    assertThat(margin.left("a", 150)).contains(Duration.ZERO);
+    assertWait(40, 8, Cause.MARGIN);
+    assertWait(46, 2, Cause.CONFIRMED_LEASE);
+    assertWait(50, 0, Cause.CONFIRMED_LEASE);
   }
 
   @Test
-  @DisplayName("SY-3: a host that is downed just after a renewal gets its whole lease")
-  void aRecentLeaseOutlastsTheMargin() {
-    margin.confirmed("a", 100);
-    margin.removed("a", 101);
+  @DisplayName("SY-3: the last lease that any remaining node has confirmed must expire")
+  void aLaterLeaseOfAnotherNode() {
+    loseTheThirdNode(OWN);
+    Report report = new Report("sh3", Duration.ofSeconds(40), OWN);
 
-    assertThat(margin.left("a", 101)).contains(Duration.ofNanos(24));
+    margin.reported("sh2", report, seconds(26));
+    margin.reported("sh2", report, seconds(27));
+
+    assertWait(50, 16, Cause.CONFIRMED_LEASE);
   }
 
   @Test
-  void aNodeThatHasJustStartedAssumesARecentLease() {
-    assertThat(margin.left("a", 1)).contains(Duration.ofNanos(24));
+  @DisplayName("SY-3: a node that has not reported may have renewed the lease within the margin")
+  void aMissingReport() {
+    loseTheThirdNode(OWN);
+
+    assertWait(50, 43, Cause.UNKNOWN_LEASE);
   }
 
   @Test
-  void aTakeoverWaitsOnlyForADownedPredecessor() {
-    margin.removed("a", 100);
-    assertThat(margin.untilTakeover(101)).isZero();
+  void aNodeThatJoinsAfterTheDowningNeedNotReport() {
+    loseTheThirdNode(OWN);
+    margin.reported("sh2", new Report("sh3", Duration.ZERO, OWN), seconds(25));
 
-    margin.predecessorDowned(110);
+    see("sh1 sh2 sh4 sh5", 30);
 
-    assertThat(margin.untilTakeover(111)).isEqualTo(Duration.ofNanos(19));
+    assertWait(48, 0, Cause.CONFIRMED_LEASE);
+  }
+
+  @Test
+  void nodesThatLeftBeforeTheLastConfirmationNeedNotReport() {
+    see("sh1 sh2 sh3 sh4 sh5", 0);
+    loseTheThirdNode(OWN);
+    margin.reported("sh2", new Report("sh3", Duration.ZERO, OWN), seconds(25));
+
+    assertWait(48, 0, Cause.CONFIRMED_LEASE);
+  }
+
+  @Test
+  @DisplayName(
+      "SY-3: voters that have left since the host sent its request may have renewed its lease")
+  void aLateRequest() {
+    see("sh1 sh2 sh3", 0);
+    margin.confirmed("sh3", OWN, new Count(5, 5), 0);
+    see("sh1", 25);
+
+    assertWait(25, 68, Cause.MARGIN);
+  }
+
+  @Test
+  @DisplayName("SY-3: a node that was not up yet may not know all voters of a host")
+  void aJoiningNode() {
+    see("+sh1 sh2 sh3", 0);
+    margin.confirmed("sh3", OWN, new Count(2, 2), 0);
+    assertThat(margin.voters()).isEqualTo(Count.NONE);
+    see("sh1 sh2", 25);
+    margin.reported("sh2", new Report("sh3", Duration.ZERO, OWN), seconds(25));
+
+    assertWait(25, 68, Cause.MARGIN);
+  }
+
+  @Test
+  @DisplayName("SY-3: for a host that it has never seen, a node waits as long as it is told to")
+  void anUnknownHost() {
+    assertThat(margin.untilProcsStopped("sh3", 0)).isZero();
+    assertWait(100, 68, Cause.MARGIN);
+
+    margin.reported("sh2", new Report("sh3", Duration.ZERO, LONG), seconds(101));
+
+    assertWait(200, 85, Cause.UNKNOWN_LEASE);
+    assertThat(margin.untilProcsStopped("sh3", seconds(200))).hasSeconds(85);
+    assertThat(margin.reports(seconds(200))).as("hearsay is not passed on").isEmpty();
+  }
+
+  @Test
+  void aNodeReportsALostHostUntilAllItsProcsHaveStopped() {
+    loseTheThirdNode(LONG);
+
+    assertThat(margin.reports(seconds(30)))
+        .containsExactly(new Report("sh3", Duration.ofSeconds(95), LONG));
+    assertThat(margin.reports(seconds(209))).hasSize(1);
+    assertThat(margin.reports(seconds(210))).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SY-3: a lost host is awaited by the longest settings of any member")
+  void anotherMemberHasLongerSettings() {
+    margin.heard("sh2", LONG, 0);
+
+    loseTheThirdNode(OWN);
+
+    assertThat(margin.untilProcsStopped("sh3", seconds(25))).hasSeconds(185);
+  }
+
+  @Test
+  void longerSettingsAreForgottenWithTheirNode() {
+    loseTheThirdNode(LONG);
+
+    margin.hostDowned(seconds(30));
+
+    assertThat(margin.untilHostsStopped(seconds(30))).hasSeconds(68);
+  }
+
+  @Test
+  void aTakeoverWaitsOnlyForADownedPredecessorAndByTheLongestMargin() {
+    see("sh1 sh2 sh3", 0);
+    margin.heard("sh2", LONG, 0);
+    margin.removed("sh3", seconds(10));
+    assertThat(margin.untilTakeover(seconds(11))).isZero();
+
+    margin.predecessorDowned(seconds(20));
+    see("sh1", 21);
+    margin.predecessorDowned(seconds(21));
+
+    assertThat(margin.untilTakeover(seconds(21))).hasSeconds(59);
+  }
+
+  @Test
+  void aNewMeshWaitsForTheMarginAndTheLeaseOfADownedHost() {
+    assertThat(margin.untilHostsStopped(1)).isZero();
+
+    margin.hostDowned(seconds(100));
+
+    assertThat(margin.untilHostsStopped(seconds(101))).hasSeconds(67);
   }
 
   @Test
   void withoutAResolverNothingIsKnown() {
-    assertThat(new RemovalMargin(Duration.ZERO, Duration.ofNanos(25), 0).left("a", 100)).isEmpty();
+    RemovalMargin none = new RemovalMargin("sh1", terms(0, 48), 0);
+    none.see(Clusters.of("sh1 sh3"), PartitionDecisionTest.words("sh1"), 0);
+    none.hostDowned(0);
+
+    assertThat(none.untilLocalProcsStopped("sh3", 0)).isEmpty();
+    assertThat(none.untilProcsStopped("sh3", 0)).isZero();
+    assertThat(none.untilHostsStopped(0)).isZero();
+    assertThat(none.reports(0)).isEmpty();
   }
 
-  @Test
-  void aNewMeshWaitsForTheWholeLeaseOfADownedHost() {
-    assertThat(margin.untilHostsStopped(1)).isZero();
+  /** Confirms sh3 at 0 s, and sees it removed at 25 s. */
+  private void loseTheThirdNode(Terms terms) {
+    see("sh1 sh2 sh3", 0);
+    margin.confirmed("sh3", terms, new Count(3, 3), 0);
+    see("sh1 sh2", 25);
+    margin.removed("sh3", seconds(25));
+  }
 
-    margin.hostDowned(100);
+  private void see(String nodes, int second) {
+    Members members = Clusters.of(nodes);
+    margin.see(members, members.names(node -> true), seconds(second));
+  }
 
-    assertThat(margin.untilHostsStopped(101)).isEqualTo(Duration.ofNanos(24));
+  private void assertWait(int second, int left, Cause cause) {
+    assertThat(margin.untilLocalProcsStopped("sh3", seconds(second)))
+        .contains(new ReplacementWait(Duration.ofSeconds(left), cause));
+  }
+
+  private static Terms terms(int margin, int expiry) {
+    return new Terms(Duration.ofSeconds(margin), Duration.ofSeconds(expiry));
   }
 }

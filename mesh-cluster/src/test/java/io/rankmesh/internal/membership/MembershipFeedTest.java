@@ -42,7 +42,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -253,31 +252,6 @@ class MembershipFeedTest {
     Cluster.get(host).down(Cluster.get(host).selfAddress());
 
     Waiting.until("the end of the lease", () -> Leases.get(host).remaining().isZero());
-  }
-
-  @Test
-  @Tag("slow")
-  @DisplayName(
-      "SY-3: with Akka's resolver, local procs are lost before the processes of their host")
-  void localProcsWaitOnlyForTheMargin() {
-    ActorSystem<Void> control =
-        node(
-            MeshRoles.HOST,
-            RESOLVER
-                + """
-        akka.cluster.failure-detector.acceptable-heartbeat-pause = 200ms
-        akka.cluster.split-brain-resolver.stable-after = 200ms
-        """);
-    Member removed = hostLike(Cluster.get(control).selfMember(), 1, MemberStatus.removed());
-    TestProbe<MembershipEvent> events = TestProbe.create(control);
-
-    kits.get(0)
-        .spawn(MembershipFeed.create(events.ref(), Set.of()))
-        .unsafeUpcast()
-        .tell(new ClusterEvent.MemberRemoved(removed, MemberStatus.down()));
-
-    assertThat(until(events, NodeRemoved.class::isInstance))
-        .contains(new MembershipEvent.LocalProcsLost(ClusterState.node(removed)));
   }
 
   /** Returns another incarnation at the address of a running host, so that its port is open. */
