@@ -17,6 +17,7 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.internal.client.ControlPlaneClient;
+import io.rankmesh.internal.downing.DowningAdapter;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.protocol.system.StopReply;
@@ -90,6 +91,18 @@ class ControlPlaneNodeTest {
 
     assertThat(snapshot(second).executionId()).isEqualTo(before.executionId());
     assertThat(second.whenTerminated().toCompletableFuture()).isNotDone();
+  }
+
+  @Test
+  @DisplayName("SY-3: a control plane node grants no lease before it has the state of its mesh")
+  void grantsLeasesOnlyWithTheState() {
+    node(3);
+    assertThat(DowningAdapter.grantsLeases(systems.get(0))).isFalse();
+
+    node(3);
+    node(3);
+
+    Waiting.until("the state", () -> DowningAdapter.grantsLeases(systems.get(0)));
   }
 
   private MeshNode node(int controlPlaneNodes) {

@@ -12,6 +12,7 @@ import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.cluster.Cluster;
 import io.rankmesh.internal.controlplane.WorldStore.StoredState;
 import io.rankmesh.internal.controlplane.WorldStore.Superseded;
+import io.rankmesh.internal.downing.DowningAdapter;
 import io.rankmesh.internal.launch.ArteryTermination;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.Epoch;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -190,6 +192,26 @@ class DistributedWorldStoreTest {
 
       Cluster.get(nodes.system(0)).down(silent);
       get(save);
+    }
+  }
+
+  @Test
+  @DisplayName("SY-3: in an application, a takeover waits for the margin of a downed predecessor")
+  void aTakeoverWaitsForTheMargin() {
+    Duration margin = Duration.ofSeconds(3);
+    Map<String, Object> settings = new HashMap<>(IN_APPLICATION);
+    settings.put("akka.cluster.down-removal-margin", margin);
+    settings.put("akka.cluster.failure-detector.acceptable-heartbeat-pause", "300ms");
+    try (StoreNodes nodes = new StoreNodes(2, node -> settings)) {
+      get(nodes.store(0).takeOver());
+      Waiting.until("the agent", () -> DowningAdapter.membersSeenBy(nodes.system(1)) == 2);
+      long startNs = System.nanoTime();
+
+      Cluster.get(nodes.system(1)).down(nodes.system(0).address());
+      Waiting.until("the downing", () -> DowningAdapter.membersSeenBy(nodes.system(1)) == 1);
+      get(nodes.store(1).takeOver());
+
+      assertThat(Duration.ofNanos(System.nanoTime() - startNs)).isGreaterThan(margin);
     }
   }
 
