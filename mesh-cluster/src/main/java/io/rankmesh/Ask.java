@@ -8,6 +8,7 @@ import io.rankmesh.internal.ask.Fanout;
 import io.rankmesh.internal.ask.Gather;
 import io.rankmesh.internal.ask.ReplicaRead;
 import io.rankmesh.internal.ask.ReplySink;
+import io.rankmesh.internal.ask.TerminationSink;
 import io.rankmesh.internal.client.ServiceClient;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
@@ -207,7 +208,8 @@ public final class Ask<R> {
     return ask(ReplySink.gather(size(), all -> result.apply(all.valuesOrThrow())));
   }
 
-  private <T> CompletableFuture<T> ask(ReplySink<R, T> result) {
+  private <T> CompletableFuture<T> ask(ReplySink<R, T> replies) {
+    ReplySink<R, T> result = new TerminationSink<>(mesh.world().lifetime(), replies);
     Trace caller = Trace.current();
     Optional<AskTelemetry> telemetry = AskTelemetry.start(mesh.world(), mesh.members, caller);
     Fanout fanout = Fanout.ALL;

@@ -2,6 +2,7 @@ package io.rankmesh;
 
 import akka.Done;
 import io.rankmesh.internal.concurrent.Callbacks;
+import io.rankmesh.internal.concurrent.Lifetime;
 import java.util.concurrent.CompletableFuture;
 
 /** A subscription to world events or to the output of ranks, active until closed. Thread-safe. */
@@ -19,10 +20,13 @@ public final class EventSubscription implements AutoCloseable {
    * out.
    */
   static CompletableFuture<EventSubscription> whenEstablished(
-      CompletableFuture<Done> established, CompletableFuture<Done> terminated, Runnable close) {
+      Lifetime lifetime,
+      CompletableFuture<Done> established,
+      CompletableFuture<Done> terminated,
+      Runnable close) {
     CompletableFuture<EventSubscription> result =
-        Callbacks.forCaller(
-            established.thenApply(done -> new EventSubscription(close, terminated)));
+        lifetime.forCaller(
+            () -> established.thenApply(done -> new EventSubscription(close, terminated)));
     result.whenComplete(
         (subscription, failure) -> {
           if (failure != null) {

@@ -28,6 +28,7 @@ import io.rankmesh.internal.client.WorldLookup;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Callbacks;
+import io.rankmesh.internal.concurrent.Lifetime;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.launch.ProcHost;
@@ -64,6 +65,11 @@ import java.util.function.Consumer;
  *
  * <p>The dependent actions of this API's futures, and its listeners, run on threads of their own.
  * They may block.
+ *
+ * <p>No future outlives its ActorSystem. Each one that is open when the ActorSystem terminates, or
+ * is requested afterwards, fails with a MeshException for which {@link
+ * MeshException#isSystemTerminated} is true. Only {@link EventSubscription#whenTerminated}
+ * completes normally.
  */
 public final class Mesh implements Extension, AutoCloseable {
   private static final Id ID = new Id();
@@ -232,9 +238,12 @@ public final class Mesh implements Extension, AutoCloseable {
    *     and with IllegalArgumentException if it is malformed
    */
   public static CompletableFuture<Mesh> attach(ActorSystem<?> system, String source) {
-    return Callbacks.forCaller(
-        discover(system, source)
-            .thenCompose(found -> attach(system, found, Optional.of(AddressSource.parse(source)))));
+    return Lifetime.get(system)
+        .forCaller(
+            () ->
+                discover(system, source)
+                    .thenCompose(
+                        found -> attach(system, found, Optional.of(AddressSource.parse(source)))));
   }
 
   private static CompletableFuture<Mesh> attach(
@@ -245,9 +254,11 @@ public final class Mesh implements Extension, AutoCloseable {
       return CompletableFuture.failedFuture(e);
     }
     Duration timeout = ClientSettings.from(system.settings().config()).attachTimeout();
-    return Callbacks.forCaller(
-        Attachment.start(system, Addresses.nodes(contacts), source, timeout)
-            .thenApply(client -> new Mesh(client, client.pending(), () -> {})));
+    return Lifetime.get(system)
+        .forCaller(
+            () ->
+                Attachment.start(system, Addresses.nodes(contacts), source, timeout)
+                    .thenApply(client -> new Mesh(client, client.pending(), () -> {})));
   }
 
   /**
@@ -261,7 +272,7 @@ public final class Mesh implements Extension, AutoCloseable {
   @InternalApi
   public static CompletableFuture<List<String>> discover(ActorSystem<?> system, String source) {
     try {
-      return Callbacks.forCaller(AddressSource.parse(source).addresses(system));
+      return Lifetime.get(system).forCaller(() -> AddressSource.parse(source).addresses(system));
     } catch (IllegalArgumentException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -329,10 +340,11 @@ public final class Mesh implements Extension, AutoCloseable {
    *     the affected ranks and the causes.
    */
   public CompletableFuture<World> createWorld(WorldSpec spec) {
-    return Callbacks.forCaller(
-        shipCode(client.settings().applyTo(spec))
-            .thenCompose(new WorldCreator(client)::create)
-            .thenApply(this::world));
+    return client.forCaller(
+        () ->
+            shipCode(client.settings().applyTo(spec))
+                .thenCompose(new WorldCreator(client)::create)
+                .thenApply(this::world));
   }
 
   /**
@@ -359,10 +371,11 @@ public final class Mesh implements Extension, AutoCloseable {
               + spec.id()
               + ": no other application can take over a world that stops with its creator; remove withStopOnCreatorExit(), or use createWorld");
     }
-    return Callbacks.forCaller(
-        shipCode(client.settings().isOwnMesh() ? client.settings().applyTo(spec) : spec)
-            .thenCompose(new WorldCreator(client)::getOrCreate)
-            .thenApply(this::world));
+    return client.forCaller(
+        () ->
+            shipCode(client.settings().isOwnMesh() ? client.settings().applyTo(spec) : spec)
+                .thenCompose(new WorldCreator(client)::getOrCreate)
+                .thenApply(this::world));
   }
 
   private CompletableFuture<WorldSpec> shipCode(WorldSpec spec) {
@@ -379,8 +392,10 @@ public final class Mesh implements Extension, AutoCloseable {
    * @return fails with {@link MeshException} if the world is refused
    */
   public CompletableFuture<Done> requestWorld(WorldSpec spec) {
-    return Callbacks.forCaller(
-        shipCode(client.settings().applyTo(spec)).thenCompose(new WorldCreator(client)::request));
+    return client.forCaller(
+        () ->
+            shipCode(client.settings().applyTo(spec))
+                .thenCompose(new WorldCreator(client)::request));
   }
 
   /**
@@ -393,7 +408,7 @@ public final class Mesh implements Extension, AutoCloseable {
    *     not alive. The message lists the existing worlds, or the state of each missing rank.
    */
   public CompletableFuture<World> world(WorldId world) {
-    return Callbacks.forCaller(new WorldLookup(client).live(world).thenApply(this::world));
+    return client.forCaller(() -> new WorldLookup(client).live(world).thenApply(this::world));
   }
 
   private World world(WorldWatch watch) {
@@ -402,7 +417,7 @@ public final class Mesh implements Extension, AutoCloseable {
 
   /** Returns the current state of the matching worlds, as known to the control plane. */
   public CompletableFuture<SystemSnapshot> snapshot(SnapshotFilter filter) {
-    return Callbacks.forCaller(client.snapshot(filter));
+    return client.forCaller(() -> client.snapshot(filter));
   }
 
   /**
@@ -445,7 +460,10 @@ public final class Mesh implements Extension, AutoCloseable {
     Consumer<WorldEvent> establishing =
         consumer.andThen(event -> established.complete(Done.getInstance()));
     return EventSubscription.whenEstablished(
-        established, end, new EventStream(filter, establishing, end).start(client));
+        client.lifetime(),
+        established,
+        end,
+        new EventStream(filter, establishing, end).start(client));
   }
 
   /**
@@ -454,7 +472,7 @@ public final class Mesh implements Extension, AutoCloseable {
    * @param gracePeriod from 0 to 10 days; a stop that is in progress can only be shortened
    */
   public CompletableFuture<ShutdownReport> stop(List<WorldId> worlds, Duration gracePeriod) {
-    return Callbacks.forCaller(client.stop(named(worlds), Optional.of(gracePeriod)));
+    return client.forCaller(() -> client.stop(named(worlds), Optional.of(gracePeriod)));
   }
 
   /**
@@ -465,7 +483,7 @@ public final class Mesh implements Extension, AutoCloseable {
    * @return the outcome, once the worlds have stopped; omits unknown worlds
    */
   public CompletableFuture<ShutdownReport> stop(WorldId... worlds) {
-    return Callbacks.forCaller(client.stop(named(List.of(worlds)), Optional.empty()));
+    return client.forCaller(() -> client.stop(named(List.of(worlds)), Optional.empty()));
   }
 
   /**
@@ -498,8 +516,10 @@ public final class Mesh implements Extension, AutoCloseable {
    * host that Akka reports only as weakly up. Completes at once outside a cluster.
    */
   public CompletableFuture<Done> whenUp() {
-    return Callbacks.forCaller(
-        node.map(MeshNode::whenUp).orElse(CompletableFuture.completedFuture(Done.getInstance())));
+    return client.forCaller(
+        () ->
+            node.map(MeshNode::whenUp)
+                .orElse(CompletableFuture.completedFuture(Done.getInstance())));
   }
 
   /**

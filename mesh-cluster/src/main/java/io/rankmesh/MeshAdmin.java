@@ -17,7 +17,7 @@ import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.RankSignal;
 import io.rankmesh.internal.client.Rollouts;
-import io.rankmesh.internal.concurrent.Callbacks;
+import io.rankmesh.internal.concurrent.Lifetime;
 import io.rankmesh.internal.diagnosis.HostLookup;
 import io.rankmesh.internal.diagnosis.Inspector;
 import io.rankmesh.internal.diagnostics.Inspection;
@@ -70,11 +70,11 @@ public final class MeshAdmin {
    * a rolling update must not stop the next node. This is the readiness of a node that only runs
    * the control plane; for a node of an application, use {@link Mesh#isReady}.
    *
-   * @return never fails
+   * @return fails only if the ActorSystem terminates
    */
   public CompletableFuture<Boolean> isReady() {
-    return Callbacks.forCaller(
-        client.ping().handle((reply, failure) -> failure == null && !isCatchingUp()));
+    return client.forCaller(
+        () -> client.ping().handle((reply, failure) -> failure == null && !isCatchingUp()));
   }
 
   private boolean isCatchingUp() {
@@ -91,7 +91,7 @@ public final class MeshAdmin {
    */
   @InternalApi
   public CompletableFuture<Inspection> inspect(SnapshotFilter filter) {
-    return Callbacks.forCaller(new Inspector(client).inspect(filter));
+    return client.forCaller(() -> new Inspector(client).inspect(filter));
   }
 
   /**
@@ -102,7 +102,7 @@ public final class MeshAdmin {
    */
   @InternalApi
   public CompletableFuture<Inspection> inspect(SliceName where) {
-    return Callbacks.forCaller(new Inspector(client).inspect(where));
+    return client.forCaller(() -> new Inspector(client).inspect(where));
   }
 
   /**
@@ -116,7 +116,7 @@ public final class MeshAdmin {
    */
   @InternalApi
   public CompletableFuture<WorldStacks> stacks(SliceName where) {
-    return Callbacks.forCaller(new Inspector(client).stacks(where));
+    return client.forCaller(() -> new Inspector(client).stacks(where));
   }
 
   /**
@@ -125,10 +125,11 @@ public final class MeshAdmin {
    * memory, and is lost when all control plane nodes have restarted.
    */
   public CompletableFuture<List<FinishedWorld>> finishedWorlds() {
-    return Callbacks.forCaller(
-        client
-            .history(new HistoryQuery.AllFinished(), HistoryReply.Finished.class)
-            .thenApply(HistoryReply.Finished::worlds));
+    return client.forCaller(
+        () ->
+            client
+                .history(new HistoryQuery.AllFinished(), HistoryReply.Finished.class)
+                .thenApply(HistoryReply.Finished::worlds));
   }
 
   /**
@@ -138,7 +139,7 @@ public final class MeshAdmin {
    */
   public CompletableFuture<Optional<FinishedWorld>> finishedWorld(
       WorldId world, Optional<String> id) {
-    return Callbacks.forCaller(client.finished(world, id));
+    return client.forCaller(() -> client.finished(world, id));
   }
 
   /**
@@ -161,17 +162,19 @@ public final class MeshAdmin {
    */
   @InternalApi
   public CompletableFuture<List<WorldUsage>> usage(SnapshotFilter filter) {
-    return Callbacks.forCaller(
-        filter.worldLabels().isEmpty()
-            ? usageOf(filter.worlds())
-            : client
-                .snapshot(filter)
-                .thenApply(system -> system.worlds().stream().map(WorldSnapshot::world).toList())
-                .thenCompose(
-                    names ->
-                        names.isEmpty()
-                            ? CompletableFuture.completedFuture(List.of())
-                            : usageOf(names)));
+    return client.forCaller(
+        () ->
+            filter.worldLabels().isEmpty()
+                ? usageOf(filter.worlds())
+                : client
+                    .snapshot(filter)
+                    .thenApply(
+                        system -> system.worlds().stream().map(WorldSnapshot::world).toList())
+                    .thenCompose(
+                        names ->
+                            names.isEmpty()
+                                ? CompletableFuture.completedFuture(List.of())
+                                : usageOf(names)));
   }
 
   private CompletableFuture<List<WorldUsage>> usageOf(List<WorldId> worlds) {
@@ -190,10 +193,11 @@ public final class MeshAdmin {
    */
   @InternalApi
   public CompletableFuture<WorldUsage> usage(WorldId world, Optional<String> finishedId) {
-    return Callbacks.forCaller(
-        client
-            .history(new HistoryQuery.OneUsage(world, finishedId), HistoryReply.Usages.class)
-            .thenApply(found -> found.worlds().get(0)));
+    return client.forCaller(
+        () ->
+            client
+                .history(new HistoryQuery.OneUsage(world, finishedId), HistoryReply.Usages.class)
+                .thenApply(found -> found.worlds().get(0)));
   }
 
   /**
@@ -205,10 +209,11 @@ public final class MeshAdmin {
    */
   @InternalApi
   public CompletableFuture<WorldTimeline> timeline(SliceName where, Optional<String> finishedId) {
-    return Callbacks.forCaller(
-        client
-            .history(new HistoryQuery.Timeline(where, finishedId), HistoryReply.Timeline.class)
-            .thenApply(HistoryReply.Timeline::timeline));
+    return client.forCaller(
+        () ->
+            client
+                .history(new HistoryQuery.Timeline(where, finishedId), HistoryReply.Timeline.class)
+                .thenApply(HistoryReply.Timeline::timeline));
   }
 
   /**
@@ -219,7 +224,7 @@ public final class MeshAdmin {
    */
   @InternalApi
   public CompletableFuture<MeshLinks> links() {
-    return Callbacks.forCaller(new Inspector(client).links());
+    return client.forCaller(() -> new Inspector(client).links());
   }
 
   /**
@@ -237,7 +242,7 @@ public final class MeshAdmin {
   public CompletableFuture<OutputSubscription> receiveOutput(
       String reader, Consumer<RankOutput> consumer) {
     OutputFeed feed = OutputFeed.ofReader(client, reader, consumer);
-    return Callbacks.forCaller(OutputSubscription.whenEstablished(feed));
+    return client.forCaller(() -> OutputSubscription.whenEstablished(client.lifetime(), feed));
   }
 
   /**
@@ -262,7 +267,7 @@ public final class MeshAdmin {
       SliceName where, int lastLines, boolean follow, Consumer<RankOutput> consumer) {
     OutputFeed feed = OutputFeed.ofRanks(client, where, lastLines, follow, consumer);
     return EventSubscription.whenEstablished(
-        feed.whenEstablished(), feed.whenTerminated(), feed::close);
+        client.lifetime(), feed.whenEstablished(), feed.whenTerminated(), feed::close);
   }
 
   /**
@@ -282,10 +287,11 @@ public final class MeshAdmin {
    */
   @InternalApi
   public CompletableFuture<ProcInput> input(SnapshotFilter world, ProcId proc) {
-    return Callbacks.forCaller(
-        new HostLookup(client, proc)
-            .find(world)
-            .thenApply(found -> new ProcInput(client, found.proc(), found.node())));
+    return client.forCaller(
+        () ->
+            new HostLookup(client, proc)
+                .find(world)
+                .thenApply(found -> new ProcInput(client, found.proc(), found.node())));
   }
 
   /**
@@ -301,7 +307,7 @@ public final class MeshAdmin {
    *     mesh.system.change-timeout} plus the grace period
    */
   public CompletableFuture<List<ProcInfo>> restart(SliceName ranks) {
-    return Callbacks.forCaller(new Rollouts(client).restart(ranks, Change.Restart::new));
+    return client.forCaller(() -> new Rollouts(client).restart(ranks, Change.Restart::new));
   }
 
   /**
@@ -314,8 +320,10 @@ public final class MeshAdmin {
    *     WorldSpec#withProcsPerHost} ranks of a world.
    */
   public CompletableFuture<List<ProcInfo>> move(SliceName ranks, Optional<String> node) {
-    return Callbacks.forCaller(
-        new Rollouts(client).restart(ranks, (world, some) -> new Change.Move(world, some, node)));
+    return client.forCaller(
+        () ->
+            new Rollouts(client)
+                .restart(ranks, (world, some) -> new Change.Move(world, some, node)));
   }
 
   /**
@@ -326,14 +334,14 @@ public final class MeshAdmin {
    *     mesh.client.control-plane-timeout}. The other hosts send the signal regardless.
    */
   public CompletableFuture<Done> signal(SliceName ranks, Signal signal) {
-    return Callbacks.forCaller(RankSignal.send(client, ranks, signal));
+    return client.forCaller(() -> RankSignal.send(client, ranks, signal));
   }
 
   /**
    * Sends a signal to all ranks of the matching worlds, like {@link #signal(SliceName, Signal)}.
    */
   public CompletableFuture<Done> signal(SnapshotFilter worlds, Signal signal) {
-    return Callbacks.forCaller(RankSignal.send(client, worlds, signal));
+    return client.forCaller(() -> RankSignal.send(client, worlds, signal));
   }
 
   /**
@@ -351,14 +359,14 @@ public final class MeshAdmin {
    *     mesh.client.create-world-timeout} plus the longest grace period.
    */
   public CompletableFuture<Done> drain(String node) {
-    return Callbacks.forCaller(
-        new Rollouts(client).drain(new Change.Drain(Addresses.node(node), false)));
+    return client.forCaller(
+        () -> new Rollouts(client).drain(new Change.Drain(Addresses.node(node), false)));
   }
 
   /** Drains a host like {@link #drain}, but stops the ranks that cannot move. */
   public CompletableFuture<Done> forceDrain(String node) {
-    return Callbacks.forCaller(
-        new Rollouts(client).drain(new Change.Drain(Addresses.node(node), true)));
+    return client.forCaller(
+        () -> new Rollouts(client).drain(new Change.Drain(Addresses.node(node), true)));
   }
 
   /**
@@ -368,12 +376,12 @@ public final class MeshAdmin {
    * @return fails with {@link MeshException} if the host does not exist or is already shutting down
    */
   public CompletableFuture<Done> cancelDrain(String node) {
-    return Callbacks.forCaller(new Rollouts(client).cancelDrain(Addresses.node(node)));
+    return client.forCaller(() -> new Rollouts(client).cancelDrain(Addresses.node(node)));
   }
 
   /** Stops the matching worlds like {@link Mesh#stop(WorldId...)}. */
   public CompletableFuture<ShutdownReport> stop(SnapshotFilter worlds) {
-    return Callbacks.forCaller(client.stop(worlds, Optional.empty()));
+    return client.forCaller(() -> client.stop(worlds, Optional.empty()));
   }
 
   /**
@@ -386,7 +394,7 @@ public final class MeshAdmin {
    *     write to its store, or the file can't be written
    */
   public CompletableFuture<List<WorldId>> backup(Path file) {
-    return Callbacks.forCaller(BackupRequest.send(client, file));
+    return client.forCaller(() -> BackupRequest.send(client, file));
   }
 
   /**
@@ -426,7 +434,7 @@ public final class MeshAdmin {
    * @return the outcome, once everything has stopped
    */
   public CompletableFuture<ShutdownReport> shutdown() {
-    return Callbacks.forCaller(client.stop(new StopScope.Everything()));
+    return client.forCaller(() -> client.stop(new StopScope.Everything()));
   }
 
   /**
@@ -450,8 +458,11 @@ public final class MeshAdmin {
       return CompletableFuture.failedFuture(e);
     }
     Duration timeout = ClientSettings.from(system.settings().config()).attachTimeout();
-    return Callbacks.forCaller(
-        ManualDowning.request(system, Addresses.nodes(contacts), Addresses.nodes(nodes), timeout));
+    return Lifetime.get(system)
+        .forCaller(
+            () ->
+                ManualDowning.request(
+                    system, Addresses.nodes(contacts), Addresses.nodes(nodes), timeout));
   }
 
   /**

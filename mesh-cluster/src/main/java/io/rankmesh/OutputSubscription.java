@@ -3,6 +3,7 @@ package io.rankmesh;
 import akka.Done;
 import akka.annotation.InternalApi;
 import io.rankmesh.internal.concurrent.Callbacks;
+import io.rankmesh.internal.concurrent.Lifetime;
 import io.rankmesh.internal.outputreader.OutputFeed;
 import java.util.concurrent.CompletableFuture;
 
@@ -13,16 +14,18 @@ import java.util.concurrent.CompletableFuture;
  */
 @InternalApi
 public final class OutputSubscription implements AutoCloseable {
+  private final Lifetime lifetime;
   private final OutputFeed feed;
 
-  private OutputSubscription(OutputFeed feed) {
+  private OutputSubscription(Lifetime lifetime, OutputFeed feed) {
+    this.lifetime = lifetime;
     this.feed = feed;
   }
 
   /** Returns the subscription once it is established. Closes it if the result is cancelled. */
-  static CompletableFuture<OutputSubscription> whenEstablished(OutputFeed feed) {
+  static CompletableFuture<OutputSubscription> whenEstablished(Lifetime lifetime, OutputFeed feed) {
     CompletableFuture<OutputSubscription> result =
-        feed.whenEstablished().thenApply(done -> new OutputSubscription(feed));
+        feed.whenEstablished().thenApply(done -> new OutputSubscription(lifetime, feed));
     result.whenComplete(
         (subscription, failure) -> {
           if (failure != null) {
@@ -42,7 +45,7 @@ public final class OutputSubscription implements AutoCloseable {
    *     #whenTerminated} does, and with {@link MeshException} if the subscription is closed first.
    */
   public CompletableFuture<Done> drain() {
-    return Callbacks.forCaller(feed.drain());
+    return lifetime.forCaller(feed::drain);
   }
 
   /**

@@ -3,7 +3,6 @@ package io.rankmesh;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.client.WorldClient;
-import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.supervision.SupervisorHandle;
 import io.rankmesh.topology.Slice;
 import java.util.List;
@@ -34,7 +33,7 @@ public final class OwnedActorMesh<M> extends ActorMesh<M> {
    * stops the actors of another spawn.
    */
   public CompletableFuture<StopReport> stop() {
-    return Callbacks.forCaller(supervisor.stop());
+    return world().lifetime().forCaller(supervisor::stop);
   }
 
   /**
@@ -44,7 +43,7 @@ public final class OwnedActorMesh<M> extends ActorMesh<M> {
    * @return fails with {@link MeshException} if the ActorSystem terminates first
    */
   public CompletableFuture<MeshFailure> whenFailed() {
-    return Callbacks.forCaller(supervisor.failure().copy());
+    return world().lifetime().forCaller(supervisor::whenFailed);
   }
 
   /**
@@ -57,7 +56,7 @@ public final class OwnedActorMesh<M> extends ActorMesh<M> {
    * @return empty if the actor mesh has terminated; see {@link #whenFailed}
    */
   public CompletableFuture<List<MemberFailure>> failures() {
-    return Callbacks.forCaller(supervisor.failures());
+    return world().lifetime().forCaller(supervisor::failures);
   }
 
   /**

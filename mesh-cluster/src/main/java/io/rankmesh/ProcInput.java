@@ -2,7 +2,6 @@ package io.rankmesh;
 
 import akka.Done;
 import io.rankmesh.internal.client.ControlPlaneClient;
-import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.host.HostMessage;
@@ -47,18 +46,22 @@ public final class ProcInput {
    * @return fails with {@link MeshException} if the program has exited or closed its input
    */
   public CompletableFuture<Done> write(byte[] bytes) {
-    return bytes.length == 0 ? CompletableFuture.completedFuture(Done.getInstance()) : send(bytes);
+    return client.forCaller(
+        () ->
+            bytes.length == 0
+                ? CompletableFuture.completedFuture(Done.getInstance())
+                : send(bytes));
   }
 
   /** Closes the program's standard input. Fails for the same reasons as {@link #write}. */
   public CompletableFuture<Done> close() {
-    return send(new byte[0]);
+    return client.forCaller(() -> send(new byte[0]));
   }
 
   private CompletableFuture<Done> send(byte[] bytes) {
-    CompletableFuture<Done> written = client.pending();
+    CompletableFuture<Done> written = new CompletableFuture<>();
     send(bytes, 0, written);
-    return Callbacks.forCaller(written);
+    return written;
   }
 
   /** Sends the next chunk, retransmitting it until it is acknowledged, and then the rest. */

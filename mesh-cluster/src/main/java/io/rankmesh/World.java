@@ -4,7 +4,6 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.internal.client.WorldClient;
-import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueMesh;
 import java.util.List;
@@ -37,7 +36,7 @@ public final class World extends WorldSlice {
    *     eviction, the message names the failed ranks
    */
   public CompletableFuture<ValueMesh<ProcExit>> exits() {
-    return Callbacks.forCaller(client().exits());
+    return client().lifetime().forCaller(() -> client().exits());
   }
 
   /**
@@ -46,7 +45,7 @@ public final class World extends WorldSlice {
    * @return the report, once the world has stopped; it is empty if the world has already terminated
    */
   public CompletableFuture<ShutdownReport> stop() {
-    return Callbacks.forCaller(client().stop());
+    return client().lifetime().forCaller(() -> client().stop());
   }
 
   @Override

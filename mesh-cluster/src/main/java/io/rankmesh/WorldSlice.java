@@ -9,7 +9,6 @@ import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.client.Rollouts;
 import io.rankmesh.internal.client.WorldClient;
-import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.protocol.Change;
 import io.rankmesh.internal.supervision.MemberSpawner;
@@ -199,11 +198,15 @@ public sealed class WorldSlice permits World {
             paramsOnRestart,
             ownership,
             spawnId);
-    return Callbacks.forCaller(
-        spawner
-            .spawn()
-            .thenApply(
-                supervisor -> new OwnedActorMesh<>(client, shared(name), slice, supervisor)));
+    return client
+        .lifetime()
+        .forCaller(
+            () ->
+                spawner
+                    .spawn()
+                    .thenApply(
+                        supervisor ->
+                            new OwnedActorMesh<>(client, shared(name), slice, supervisor)));
   }
 
   /**
@@ -215,7 +218,9 @@ public sealed class WorldSlice permits World {
    *     terminated
    */
   public CompletableFuture<Done> whenRunning() {
-    return Callbacks.forCaller(client.whenRunning(new Ranks(slice.baseRanks().boxed().toList())));
+    return client
+        .lifetime()
+        .forCaller(() -> client.whenRunning(new Ranks(slice.baseRanks().boxed().toList())));
   }
 
   /**
@@ -241,8 +246,10 @@ public sealed class WorldSlice permits World {
 
   private CompletableFuture<List<ProcInfo>> restart(BiFunction<WorldRef, RankSet, Change> change) {
     Ranks ranks = new Ranks(slice.baseRanks().boxed().toList());
-    return Callbacks.forCaller(
-        new Rollouts(client.controlPlaneClient()).restart(client.watch(), ranks, change));
+    return client
+        .lifetime()
+        .forCaller(
+            () -> new Rollouts(client.controlPlaneClient()).restart(client.watch(), ranks, change));
   }
 
   /**
@@ -265,9 +272,12 @@ public sealed class WorldSlice permits World {
    * @return the outcome for each actor
    */
   public CompletableFuture<StopReport> stopActors(String name) {
-    return Callbacks.forCaller(
-        new ActorCalls(client, name)
-            .stopReport(slice, client.settings().stopTimeout(), stop -> {}));
+    return client
+        .lifetime()
+        .forCaller(
+            () ->
+                new ActorCalls(client, name)
+                    .stopReport(slice, client.settings().stopTimeout(), stop -> {}));
   }
 
   private ActorMesh.Shared shared(String name) {

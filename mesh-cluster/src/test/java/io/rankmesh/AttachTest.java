@@ -320,8 +320,15 @@ class AttachTest {
         .hasSize(attachments);
     Waiting.untilAsserted(
         () ->
-            assertThat(client.printTree().lines().filter(line -> line.contains("-> mesh-client-")))
-                .hasSize(attachments));
+            assertThat(
+                    client
+                        .printTree()
+                        .lines()
+                        .filter(line -> line.matches(".*-> mesh-(lifetime|ask-).*")))
+                .as("the actors that the attempts have left")
+                .singleElement()
+                .asString()
+                .contains("mesh-lifetime"));
   }
 
   private static Behavior<ClusterEvent.MemberEvent> recorder() {

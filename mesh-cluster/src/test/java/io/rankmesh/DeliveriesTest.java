@@ -167,10 +167,9 @@ class DeliveriesTest {
     leaving.system().terminate();
     get(leaving.system().getWhenTerminated());
 
-    assertThat(failure(delivered, RuntimeException.class))
-        .isInstanceOfAny(IllegalStateException.class, UndeliverableException.class);
-    assertThat(failure(stores.deliver(chunk(2, 10)), IllegalStateException.class))
-        .hasMessageContaining("terminated");
+    assertThat(failure(delivered, MeshException.class).isSystemTerminated()).isTrue();
+    assertThat(failure(stores.deliver(chunk(2, 10)), MeshException.class).isSystemTerminated())
+        .isTrue();
   }
 
   @Test

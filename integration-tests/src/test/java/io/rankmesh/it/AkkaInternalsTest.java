@@ -35,6 +35,8 @@ class AkkaInternalsTest {
           // Sharding's stop signal, and what else concerns the stashes of Persistence and
           // supervisors.
           "io.rankmesh.internal.proc.lifecycle.BehaviorInternals",
+          // Whether the user guardian has terminated.
+          "io.rankmesh.internal.concurrent.Lifetime",
           // The list of serialization bindings.
           "io.rankmesh.internal.wire.AkkaSerializers",
           // PriorityMessage, which puts a message on Artery's control stream.

@@ -1,7 +1,7 @@
 package io.rankmesh.it;
 
+import static io.rankmesh.it.PublicMethods.name;
 import static io.rankmesh.testing.Waiting.get;
-import static java.util.Comparator.comparing;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
@@ -22,39 +22,26 @@ import io.rankmesh.WorldSpec;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
-import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.bootstrap.MeshReady;
-import io.rankmesh.compute.AsyncCommunicator;
 import io.rankmesh.compute.Compute;
 import io.rankmesh.compute.Op;
-import io.rankmesh.compute.RankFunction;
-import io.rankmesh.compute.RankProcedure;
 import io.rankmesh.internal.concurrent.Callbacks.CallerFuture;
-import io.rankmesh.metrics.MeshMetrics;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import io.rankmesh.topology.SliceName;
-import io.rankmesh.topology.WorldId;
 import java.io.Serializable;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.Parameter;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
-import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,7 +53,6 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * The threads that run the application's code, for each public method that returns a future or
@@ -95,21 +81,6 @@ class ApplicationThreadsTest {
   private static final String CALLBACK = "mesh-callback";
   private static final String OUTPUT = "mesh-output-consumer";
   private static final String STREAM = ".*-akka.actor.default-dispatcher-.*";
-
-  private static final List<Executable> API =
-      ReflectionSupport.streamAllClassesInPackage(
-              "io.rankmesh",
-              ApplicationThreadsTest::isPublic,
-              name ->
-                  !name.matches(
-                      "io.rankmesh.(internal|protocol|agent|system|cli|examples|it|chaos)[.].*"))
-          .<Executable>flatMap(
-              type ->
-                  Stream.concat(
-                      Stream.of(type.getDeclaredMethods()), Stream.of(type.getConstructors())))
-          .filter(code -> Modifier.isPublic(code.getModifiers()) && !code.isSynthetic())
-          .sorted(comparing(Executable::toString))
-          .toList();
 
   private static final CompletableFuture<SpawnContext> FIRST_MEMBER = new CompletableFuture<>();
 
@@ -175,7 +146,7 @@ class ApplicationThreadsTest {
                 .map(call -> call.getTarget().getFullName())
                 .toList();
     List<Executable> all =
-        API.stream()
+        PublicMethods.ALL.stream()
             .filter(
                 code ->
                     Stream.of(code.getParameterTypes())
@@ -297,104 +268,18 @@ class ApplicationThreadsTest {
   @Order(Integer.MAX_VALUE)
   Stream<DynamicTest> eachFutureCompletesOnACallbackThread(@TempDir Path directory) {
     releaseThreads();
-    List<Object> samples = samples(directory);
-    List<String> last = List.of("stop", "moveTo", "move", "restart", "shutdown");
-    return API.stream()
-        .filter(
-            code ->
-                code.getAnnotatedReturnType()
-                    .getType()
-                    .getTypeName()
-                    .matches(".*(CompletableFuture|CompletionStage).*"))
-        // An AsyncCommunicator uses threads of its actor, so that the output keeps its rank.
-        .filter(code -> code.getDeclaringClass() != AsyncCommunicator.class)
-        .sorted(comparing(code -> last.indexOf(code.getName())))
-        .map(code -> dynamicTest(name(code), () -> check((Method) code, samples)))
+    PublicMethods methods =
+        new PublicMethods(mesh, world, program, single, get(FIRST_MEMBER), directory);
+    return PublicMethods.withFutures()
+        .map(method -> dynamicTest(name(method), () -> check(method, methods.call(method))))
         .onClose(() -> get(Mesh.get(testMesh.nodes().get(1)).whenTerminated()));
   }
 
-  @SuppressWarnings("unchecked")
-  private void check(Method method, List<Object> samples) throws ReflectiveOperationException {
-    Object result =
-        method.invoke(
-            Modifier.isStatic(method.getModifiers())
-                ? null
-                : sample(method.getDeclaringClass(), samples),
-            Stream.of(method.getParameters())
-                .map(parameter -> argument(parameter, samples))
-                .toArray());
-    Object future = result instanceof Sink ? send((Sink<Ping, ?>) result) : result;
-
+  private static void check(Method method, CompletionStage<?> future) {
     assertThat(future).as("the result of %s", method).isInstanceOf(CallerFuture.class);
     if (!method.getName().matches("whenTerminated|whenFailed|exits")) {
-      get(method.toString(), ((CompletionStage<?>) future).handle((value, failure) -> failure));
+      get(method.toString(), future.handle((value, failure) -> failure));
     }
-  }
-
-  /** Returns the receivers and arguments of the methods. The first instance of a type is used. */
-  private List<Object> samples(Path directory) {
-    SpawnContext member = get(FIRST_MEMBER);
-    return List.of(
-        ping,
-        "nothing",
-        List.of(ping),
-        Optional.empty(),
-        Duration.ofSeconds(1),
-        String.class,
-        new byte[1],
-        directory.resolve("backup"),
-        Signal.CONT,
-        ECHO,
-        Ownership.continueOnFailure(),
-        SnapshotFilter.world(program.id()),
-        SliceName.all(world.id()),
-        program.id(),
-        program.id().proc(0),
-        member.actor(),
-        member.actor().inbox(),
-        member.ports(),
-        mesh,
-        mesh.system(),
-        mesh.admin(),
-        world,
-        single,
-        ask(single),
-        Compute.on(world),
-        get(mesh.events(SnapshotFilter.all(), event -> {})),
-        get(mesh.admin().receiveOutput("nobody", output -> {})),
-        get(mesh.admin().input(program.id().proc(0))),
-        MeshMetrics.onDemand(mesh),
-        new MeshReady(mesh.system().classicSystem()),
-        (Consumer<?>) any -> {},
-        (Function<?, ?>) any -> "key",
-        (IntFunction<?>) rank -> ping,
-        (BinaryOperator<?>) (left, right) -> left,
-        (Ask.ReplyConsumer<?>) (rank, reply) -> {},
-        (RankFunction<?>) rank -> 1,
-        (RankProcedure) rank -> {});
-  }
-
-  private Object argument(Parameter parameter, List<Object> samples) {
-    return switch (parameter.getName() + ":" + parameter.getType().getSimpleName()) {
-      case "name:String" -> "name" + names++;
-      case "spec:WorldSpec" -> WorldSpec.named("world" + names++).withLocalProcs();
-      case "params:Object" -> "";
-      case "source:String" -> "config:nothing";
-      case "contacts:List", "nodes:List" -> List.of(mesh.address());
-      case "worlds:List" -> List.of(program.id());
-      case "worlds:WorldId[]" -> new WorldId[] {program.id()};
-      default ->
-          parameter.getType() == int.class
-              ? 0
-              : parameter.getType() == boolean.class ? false : sample(parameter.getType(), samples);
-    };
-  }
-
-  private static Object sample(Class<?> type, List<Object> samples) {
-    return samples.stream()
-        .filter(type::isInstance)
-        .findFirst()
-        .orElseThrow(() -> new AssertionError("add a sample of " + type));
   }
 
   /** The body of a callback, which notes the thread of its first call. */
@@ -455,11 +340,11 @@ class ApplicationThreadsTest {
         "the restart", () -> get(member.deliver(ping).handle((done, failure) -> failure == null)));
   }
 
-  private static Ping ping(ActorRef<String> replyTo) {
+  static Ping ping(ActorRef<String> replyTo) {
     return new Ping(false, replyTo);
   }
 
-  private static Ask<String> ask(ActorMesh<Ping> members) {
+  static Ask<String> ask(ActorMesh<Ping> members) {
     return members.ask(String.class, ApplicationThreadsTest::ping);
   }
 
@@ -480,16 +365,6 @@ class ApplicationThreadsTest {
     Waiting.until("blocked threads", () -> blocked.availablePermits() >= threads);
   }
 
-  private static boolean isPublic(Class<?> type) {
-    return Modifier.isPublic(type.getModifiers())
-        && !type.getProtectionDomain()
-            .getCodeSource()
-            .getLocation()
-            .getPath()
-            .matches(".*(test-classes/|-tests.jar)")
-        && (type.getEnclosingClass() == null || isPublic(type.getEnclosingClass()));
-  }
-
   private static boolean isCallback(Class<?> type) {
     return type.isInterface()
         && !type.isSealed()
@@ -506,10 +381,5 @@ class ApplicationThreadsTest {
         .map(Class::getName)
         .collect(
             joining(", ", code.getDeclaringClass().getName() + "." + code.getName() + "(", ")"));
-  }
-
-  private static String name(Executable code) {
-    String type = code.getDeclaringClass().getName().replaceFirst(".*[.]", "").replace('$', '.');
-    return type + "." + (code instanceof Method ? code.getName() : "new");
   }
 }

@@ -13,6 +13,7 @@ import akka.annotation.InternalApi;
 import akka.japi.function.Function;
 import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Lifetime;
 import io.rankmesh.internal.diagnostics.HostProcs;
 import io.rankmesh.internal.host.ChildSupervisor;
 import io.rankmesh.internal.host.ControlPlaneBatcher;
@@ -151,10 +152,12 @@ public final class HostAgent {
    */
   private void drainFirst(CoordinatedShutdown shutdown, ActorRef<HostAgentCommand> self) {
     Duration wait = ShutdownTimes.of(context.getSystem()).drain();
+    Lifetime lifetime = Lifetime.get(context.getSystem());
     shutdown.addTask(
         CoordinatedShutdown.PhaseServiceStop(),
         "mesh-host-drain",
         () -> {
+          lifetime.beginToEnd();
           if (isDowned(shutdown)) {
             return CompletableFuture.completedFuture(Done.getInstance());
           }

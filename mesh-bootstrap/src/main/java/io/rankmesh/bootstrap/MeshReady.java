@@ -3,7 +3,7 @@ package io.rankmesh.bootstrap;
 import akka.actor.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import io.rankmesh.Mesh;
-import io.rankmesh.internal.concurrent.Callbacks;
+import io.rankmesh.internal.concurrent.Lifetime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -20,9 +20,10 @@ public final class MeshReady implements Supplier<CompletionStage<Boolean>> {
     this.mesh = Mesh.get(Adapter.toTyped(system));
   }
 
-  /** Returns the result, which never fails. */
+  /** Returns the result, which fails only if the ActorSystem has terminated. */
   @Override
   public CompletionStage<Boolean> get() {
-    return Callbacks.forCaller(CompletableFuture.completedFuture(mesh.isReady()));
+    return Lifetime.get(mesh.system())
+        .forCaller(() -> CompletableFuture.completedFuture(mesh.isReady()));
   }
 }

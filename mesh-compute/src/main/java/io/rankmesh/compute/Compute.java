@@ -13,6 +13,7 @@ import io.rankmesh.internal.compute.checkpoint.Claim;
 import io.rankmesh.internal.compute.closure.Closure;
 import io.rankmesh.internal.compute.closure.CodeServer;
 import io.rankmesh.internal.compute.closure.CodeServer.Prepared;
+import io.rankmesh.internal.compute.closure.ShellClasses;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.compute.job.Job;
 import io.rankmesh.internal.compute.job.JobMember;
@@ -20,6 +21,7 @@ import io.rankmesh.internal.compute.task.ProgressBar;
 import io.rankmesh.internal.compute.task.TaskMap;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.concurrent.Lifetime;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.topology.ValueMesh;
 import java.nio.file.Path;
@@ -184,7 +186,16 @@ public final class Compute {
           ranks
               + ": the job has a checkpoint timeout, but no directory; add withCheckpoints(directory)");
     }
-    Prepared prepared = prepare(function);
+    ClassLoader loader = requireNonNull(function, "function").getClass().getClassLoader();
+    CompletableFuture<T> result =
+        Lifetime.get(ranks.system()).run(() -> launch(prepare(function), hasResult, read));
+    return ShellClasses.isLoaderOfShell(loader)
+        ? Callbacks.forCaller(result, new ShellFuture<>())
+        : Callbacks.forCaller(result);
+  }
+
+  private <T> CompletableFuture<T> launch(
+      Prepared prepared, boolean hasResult, BiFunction<GraphCodec, List<byte[]>, T> read) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Closure closure = prepared.closure().offer(ranks.system());
     var spec = new JobMember.Spec(Claim.newRun(), closure, hasResult, location(prepared));
@@ -205,9 +216,7 @@ public final class Compute {
               }
             });
     Futures.always(result, () -> job.cancel(false));
-    return prepared.closure().isOfShell()
-        ? Callbacks.forCaller(result, new ShellFuture<>())
-        : Callbacks.forCaller(result);
+    return result;
   }
 
   /**
@@ -260,7 +269,12 @@ public final class Compute {
   }
 
   private Prepared prepare(Object function) {
-    return CodeServer.get(ranks.system()).prepare(requireNonNull(function, "function"), ranks);
+    try {
+      return CodeServer.get(ranks.system()).prepare(requireNonNull(function, "function"), ranks);
+    } catch (IllegalStateException e) { // a terminated ActorSystem can't start the CodeServer
+      Lifetime lifetime = Lifetime.get(ranks.system());
+      throw lifetime.isEnding() ? lifetime.failure() : e;
+    }
   }
 
   /**

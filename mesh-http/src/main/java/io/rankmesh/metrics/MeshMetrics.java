@@ -9,8 +9,8 @@ import io.rankmesh.Mesh;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.internal.concurrent.Background;
-import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.concurrent.Lifetime;
 import io.rankmesh.internal.diagnostics.MeshLinks;
 import io.rankmesh.internal.diagnostics.WorldUsage;
 import io.rankmesh.internal.feed.EventFeed;
@@ -114,7 +114,7 @@ public final class MeshMetrics implements MeterBinder, AutoCloseable {
    * @return completes within {@code mesh.metrics.timeout}, even if the mesh does not reply
    */
   public CompletableFuture<Done> refresh() {
-    return Callbacks.forCaller(refresh.get());
+    return Lifetime.get(mesh.system()).forCaller(refresh::get);
   }
 
   private CompletableFuture<Done> read() {

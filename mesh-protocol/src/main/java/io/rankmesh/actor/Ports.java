@@ -59,7 +59,7 @@ public interface Ports {
    * may wait in the mailbox of a busy actor. Cancelling it does not withdraw the message.
    *
    * @return completes when the receiver has begun to handle the message; fails with {@link
-   *     UndeliverableException} if the message is returned, and with IllegalStateException if the
+   *     UndeliverableException} if the message is returned, and with {@code MeshException} if the
    *     ActorSystem terminates first
    * @throws IllegalArgumentException as {@link #send(PortId, Object)}
    */

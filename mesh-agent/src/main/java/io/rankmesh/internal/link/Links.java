@@ -23,6 +23,7 @@ import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.actor.FailureCause.SenderTerminated;
 import io.rankmesh.actor.FailureCause.StaleIncarnation;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.internal.concurrent.Lifetime;
 import io.rankmesh.internal.concurrent.SharedPool;
 import io.rankmesh.internal.diagnostics.LinkStats;
 import io.rankmesh.internal.diagnostics.MeshLinks.NodeLinks;
@@ -99,7 +100,7 @@ public final class Links implements Extension {
   private final AtomicLong made = new AtomicLong();
   private final AtomicLong lastForgottenEpoch = new AtomicLong();
   private final UndeliveredLog undelivered = new UndeliveredLog();
-  private final PendingOutcomes outcomes;
+  private final Lifetime lifetime;
   private final ActorRefPort refs;
   private final Map<PortId, InboundPort> nodePorts = new ConcurrentHashMap<>();
   private final ActorRef<LinkEndpoint.Command> endpoint;
@@ -124,15 +125,15 @@ public final class Links implements Extension {
     CoordinatedShutdown.get(system)
         .addTask(
             CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "mesh-links", this::onShutdown);
-    this.outcomes = new PendingOutcomes();
-    system.systemActorOf(untilTermination(), "mesh-outcomes", PROPS);
+    this.lifetime = Lifetime.get(system);
+    system.systemActorOf(untilTermination(), "mesh-links-end", PROPS);
     Adapter.toClassic(system).registerOnTermination(undelivered::endInterval);
     Adapter.toClassic(system).registerOnTermination(SharedPool::onSystemTerminated);
   }
 
   /**
-   * Returns an actor that fails the pending outcomes when it stops. It stops during shutdown even
-   * if a blocked actor keeps the ActorSystem from terminating.
+   * Returns an actor that marks the links as closed when it stops. It stops during shutdown even if
+   * a blocked actor keeps the ActorSystem from terminating.
    */
   private Behavior<Void> untilTermination() {
     return Behaviors.receive(Void.class)
@@ -140,7 +141,6 @@ public final class Links implements Extension {
             PostStop.class,
             stopped -> {
               closed.complete(Done.getInstance());
-              outcomes.terminate();
               undelivered.endInterval();
               return Behaviors.same();
             })
@@ -458,8 +458,8 @@ public final class Links implements Extension {
     return sendMemory;
   }
 
-  public PendingOutcomes outcomes() {
-    return outcomes;
+  public Lifetime lifetime() {
+    return lifetime;
   }
 
   public LinkSettings settings() {

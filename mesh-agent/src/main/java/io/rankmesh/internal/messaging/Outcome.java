@@ -2,8 +2,9 @@ package io.rankmesh.internal.messaging;
 
 import akka.Done;
 import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.internal.concurrent.Callbacks;
-import io.rankmesh.internal.link.PendingOutcomes;
+import io.rankmesh.internal.concurrent.Lifetime;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.protocol.ReturnedMessage;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
 
 /** The outcome of the envelopes that a sender has sent with one call. Thread-safe. */
 public final class Outcome implements Outgoing.Listener {
-  private final PendingOutcomes pending;
+  private final Lifetime lifetime;
   private final Consumer<ReturnedMessage> onReturned;
   private final Executor executor;
   private final CompletableFuture<Done> future;
@@ -32,9 +33,9 @@ public final class Outcome implements Outgoing.Listener {
   public Outcome(
       Router router, int envelopes, Consumer<ReturnedMessage> onReturned, Executor executor) {
     this.executor = executor;
-    this.pending = router.links.outcomes();
+    this.lifetime = router.links.lifetime();
     this.onReturned = onReturned;
-    this.future = pending.add();
+    this.future = lifetime.pending();
     this.open = new AtomicInteger(envelopes);
   }
 
@@ -68,7 +69,10 @@ public final class Outcome implements Outgoing.Listener {
 
   private void settle() {
     if (open.decrementAndGet() == 0) {
-      pending.complete(future, List.copyOf(returned));
+      lifetime.complete(
+          future,
+          Done.getInstance(),
+          returned.isEmpty() ? null : new UndeliverableException(List.copyOf(returned)));
     }
   }
 }

@@ -180,6 +180,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
               onStop.accept(stopped);
               return stopped;
             })
+        .thenApply(this::unlessTerminating)
         .thenApply(
             stopped ->
                 StopReport.of(
@@ -194,12 +195,22 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
             RankStatus.class,
             replyTo -> new ResourceMessage.GetRankStatus(new ResourceName(name), replyTo));
     return ask(agents, query, world.settings().inspectTimeout())
+        .thenApply(this::unlessTerminating)
         .thenApply(
             all ->
                 ValueMesh.of(
                     agents.size(),
                     i -> status(agents.member(i).owner().actor(name, 0), all.replies().get(i))))
         .thenApply(StatusMesh::new);
+  }
+
+  /** Throws if the replies would blame ranks for the termination of this node. */
+  private <R> Gathered<R> unlessTerminating(Gathered<R> all) {
+    if (all.replies().values().stream()
+        .anyMatch(reply -> TerminationSink.isEffect(reply, world.lifetime()))) {
+      throw world.lifetime().failure();
+    }
+    return all;
   }
 
   private Status status(ActorId actor, Reply<RankStatus> reply) {

@@ -5,9 +5,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.PostStop;
 import akka.actor.typed.Props;
-import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.WorldSpec;
@@ -21,7 +19,7 @@ import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.client.RetriedRequest.Request;
-import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.concurrent.Lifetime;
 import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.protocol.Change;
@@ -81,13 +79,11 @@ public final class ControlPlaneClient {
   private final ClientSettings settings;
   private final Outage outage;
   private final ExecutionContextExecutor executor;
-  private final ActorRef<Done> terminationWatch;
-  private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
+  private final Lifetime lifetime;
   private final RequestedStops stops = new RequestedStops();
   private final Map<WorldRef, WorldWatch> watches = new ConcurrentHashMap<>();
   private final Map<WorldId, ServiceClient> services = new ConcurrentHashMap<>();
   private final Set<WorldRef> owned = ConcurrentHashMap.newKeySet();
-  private volatile boolean isTerminated;
 
   public ControlPlaneClient(ActorSystem<?> system, ActorRef<SystemMessage> controlPlane) {
     this(system, controlPlane::tell, () -> system.address().toString());
@@ -113,7 +109,7 @@ public final class ControlPlaneClient {
                 .config()
                 .getStringList("akka.cluster.roles")
                 .contains(MeshRoles.SYSTEM));
-    this.terminationWatch = start(untilTermination(), "client");
+    this.lifetime = Lifetime.get(system);
   }
 
   /** Creates a client outside the cluster. */
@@ -124,22 +120,8 @@ public final class ControlPlaneClient {
         contacts::current);
   }
 
-  /**
-   * Returns an actor that fails all pending requests when the ActorSystem stops it. A termination
-   * callback would never run if another actor blocks its thread. A temporary client stops the actor
-   * with a message.
-   */
-  private Behavior<Done> untilTermination() {
-    return Behaviors.receive(Done.class)
-        .onAnyMessage(done -> Behaviors.stopped())
-        .onSignal(
-            PostStop.class,
-            stopped -> {
-              isTerminated = true;
-              pending.forEach(this::failIfTerminated);
-              return Behaviors.same();
-            })
-        .build();
+  public Lifetime lifetime() {
+    return lifetime;
   }
 
   public ActorSystem<?> system() {
@@ -191,26 +173,18 @@ public final class ControlPlaneClient {
       return system.systemActorOf(
           behavior, "mesh-" + purpose + "-" + NAMES.incrementAndGet(), props);
     } catch (IllegalStateException e) {
-      isTerminated = true;
       return system.deadLetters();
     }
   }
 
   /** Returns a future for a request. The future fails when the ActorSystem terminates. */
-  @SuppressWarnings("UndefinedEquals") // futures are compared by identity
   public <T> CompletableFuture<T> pending() {
-    CompletableFuture<T> future = new CompletableFuture<>();
-    pending.add(future);
-    Futures.always(future, () -> pending.remove(future));
-    failIfTerminated(future);
-    return future;
+    return lifetime.pending();
   }
 
-  private void failIfTerminated(CompletableFuture<?> future) {
-    if (isTerminated) {
-      future.completeExceptionally(
-          new MeshException("system: the ActorSystem " + system.name() + " was terminated"));
-    }
+  /** Runs an operation of the API, as {@link Lifetime#forCaller} does. */
+  public <T> CompletableFuture<T> forCaller(Supplier<CompletableFuture<T>> operation) {
+    return lifetime.forCaller(operation);
   }
 
   public CompletableFuture<SystemSnapshot> snapshot(SnapshotFilter filter) {
@@ -248,10 +222,8 @@ public final class ControlPlaneClient {
    * node that is starting loses the first ones.
    */
   static CompletableFuture<?> ping(ActorSystem<?> system, String contact, Duration timeout) {
-    ControlPlaneClient temporary = new ControlPlaneClient(system, contact);
-    return Futures.always(
-        temporary.request(snapshotRequest(NOTHING, timeout), timeout.dividedBy(10)),
-        () -> temporary.terminationWatch.tell(Done.getInstance()));
+    return new ControlPlaneClient(system, contact)
+        .request(snapshotRequest(NOTHING, timeout), timeout.dividedBy(10));
   }
 
   /**

@@ -12,6 +12,7 @@ import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.concurrent.Lifetime;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.messaging.Directory;
 import io.rankmesh.internal.messaging.Receivers;
@@ -50,6 +51,10 @@ public record WorldClient(WorldWatch watch, Router router, Directory directory) 
 
   public ControlPlaneClient controlPlaneClient() {
     return watch.client();
+  }
+
+  public Lifetime lifetime() {
+    return controlPlaneClient().lifetime();
   }
 
   public ClientSettings settings() {

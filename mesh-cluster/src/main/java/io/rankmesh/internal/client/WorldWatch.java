@@ -300,7 +300,10 @@ public final class WorldWatch implements WorldSubscription.Listener {
             .addCancellableTask(
                 CoordinatedShutdown.PhaseBeforeServiceUnbind(),
                 "mesh-world-" + ref,
-                () -> client.stop(ref).thenApply(stopped -> Done.getInstance()));
+                () -> {
+                  client.lifetime().beginToEnd();
+                  return client.stop(ref).thenApply(stopped -> Done.getInstance());
+                });
     client.owned().add(ref);
     closed.thenRun(
         () -> {

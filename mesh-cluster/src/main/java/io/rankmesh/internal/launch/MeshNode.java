@@ -22,6 +22,7 @@ import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.agent.HostAgent;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodeSettings;
+import io.rankmesh.internal.concurrent.Lifetime;
 import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.host.FailureDetection;
@@ -288,7 +289,9 @@ public final class MeshNode implements Extension {
             || (isDone(admitted)
                 && isDone(whenCaughtUp())
                 && services.values().stream().allMatch(MeshNode::isDone));
-    return hasBeenReady && CoordinatedShutdown.get(system).getShutdownReason().isEmpty();
+    return hasBeenReady
+        && CoordinatedShutdown.get(system).getShutdownReason().isEmpty()
+        && !Lifetime.get(system).isEnding();
   }
 
   private static boolean isDone(CompletableFuture<Done> step) {

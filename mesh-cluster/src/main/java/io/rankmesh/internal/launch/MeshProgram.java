@@ -116,7 +116,8 @@ public final class MeshProgram {
     boolean mayRetry =
         termination.isBecauseOf(clusterDowningReason())
             || (entry.discovers() && termination.isBecauseOf(clusterJoinUnsuccessfulReason()));
-    if (!requested && !interrupted.get() && !up.isDone() && mayRetry && termination.isComplete()) {
+    boolean wasUp = up.isDone() && !up.isCompletedExceptionally();
+    if (!requested && !interrupted.get() && !wasUp && mayRetry && termination.isComplete()) {
       System.err.println(name + ": restarting, because " + termination.why());
       return OptionalInt.empty();
     }

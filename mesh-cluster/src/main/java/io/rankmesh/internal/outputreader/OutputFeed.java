@@ -29,7 +29,7 @@ public final class OutputFeed {
       Function<SystemSnapshot, CompletableFuture<OutputScope>> select,
       Consumer<RankOutput> consumer) {
     this.established = client.pending();
-    this.ended = client.pending();
+    this.ended = new CompletableFuture<>();
     this.receiver =
         client
             .snapshot(SnapshotFilter.all())

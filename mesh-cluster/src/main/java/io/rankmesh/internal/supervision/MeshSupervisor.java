@@ -71,7 +71,6 @@ public final class MeshSupervisor {
   private final MemberCalls calls;
 
   private long keepaliveAtNanos = System.nanoTime();
-  private boolean hasStopped;
 
   /** Messages of the supervisor. */
   public sealed interface Command extends DeadLetterSuppression {}
@@ -382,21 +381,10 @@ public final class MeshSupervisor {
     return then(mesh.afterStop());
   }
 
-  /**
-   * Completes the owner's futures. A supervisor that stops before its actor mesh reports that the
-   * ActorSystem has terminated.
-   */
   private Behavior<Command> onPostStop() {
     settings.world().remove(listener);
     returnWaitingMessages();
     callbacks.execute(() -> terminated.complete(Done.getInstance()));
-    if (!hasStopped) {
-      callbacks.execute(
-          () ->
-              failure.completeExceptionally(
-                  new MeshException(
-                      settings.mesh() + ": the ActorSystem of its owner was terminated")));
-    }
     return Behaviors.same();
   }
 
@@ -413,10 +401,7 @@ public final class MeshSupervisor {
   private Behavior<Command> then(MeshSupervision.Next next) {
     return switch (next) {
       case CONTINUE, STOP_REST -> Behaviors.same();
-      case STOPPED -> {
-        hasStopped = true;
-        yield Behaviors.stopped();
-      }
+      case STOPPED -> Behaviors.stopped();
       case FAIL -> {
         MeshFailure failed = mesh.failure();
         if (isExpected()) {

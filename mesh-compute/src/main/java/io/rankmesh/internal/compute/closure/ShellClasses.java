@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * user's classes are nested. An edit either redefines that class in place, or replaces it with
  * {@code REPL.$JShell$12B}, and so on. A name may have dots or slashes.
  */
-final class ShellClasses {
+public final class ShellClasses {
   private static final Pattern SNIPPET =
       Pattern.compile("(" + GraphCodec.SHELL_PACKAGE + "[./]\\$JShell\\$\\d+)([A-Z]*)");
 
@@ -19,7 +19,7 @@ final class ShellClasses {
 
   private ShellClasses() {}
 
-  static boolean isLoaderOfShell(ClassLoader loader) {
+  public static boolean isLoaderOfShell(ClassLoader loader) {
     return loader.getClass().getName().startsWith("jdk.jshell.");
   }
 

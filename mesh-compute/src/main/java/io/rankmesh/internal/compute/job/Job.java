@@ -26,6 +26,7 @@ import io.rankmesh.internal.compute.job.JobMember.AtCheckpoint;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
 import io.rankmesh.internal.compute.job.JobMember.Status;
 import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.concurrent.Lifetime;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.internal.settings.MeshProps;
@@ -156,7 +157,7 @@ public final class Job {
     try {
       ranks.system().systemActorOf(job, "mesh-job-" + UUID.randomUUID(), MeshProps.DEFAULT);
     } catch (IllegalStateException terminating) {
-      result.completeExceptionally(JobErrors.terminated(ranks));
+      result.completeExceptionally(Lifetime.get(ranks.system()).failure());
     }
     return result;
   }
@@ -529,7 +530,7 @@ public final class Job {
   }
 
   private Behavior<Command> onPostStop() {
-    result.completeExceptionally(JobErrors.terminated(ranks));
+    result.completeExceptionally(Lifetime.get(ranks.system()).failure());
     return Behaviors.same();
   }
 }

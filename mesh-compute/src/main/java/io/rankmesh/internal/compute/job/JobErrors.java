@@ -22,10 +22,6 @@ record JobErrors(WorldSlice ranks, JobMember.Spec spec, JobState state) {
       "%d attempts in a row have ended without a new checkpoint; remove the cause, or checkpoint more often"
           .formatted(JobState.MAX_ATTEMPTS_WITHOUT_CHECKPOINT);
 
-  static MeshException terminated(WorldSlice ranks) {
-    return new MeshException(ranks + ": the ActorSystem of the job's caller was terminated");
-  }
-
   /** Describes why the attempt has ended, and where the next one resumes. */
   String describeRecovery() {
     return "%s\nThe job will resume from its last checkpoint in %s"

@@ -32,6 +32,7 @@ import io.rankmesh.internal.compute.job.FailedStarts;
 import io.rankmesh.internal.compute.job.JobMember.Outcome;
 import io.rankmesh.internal.compute.task.TaskWorker.Report;
 import io.rankmesh.internal.compute.transport.LargeValues;
+import io.rankmesh.internal.concurrent.Lifetime;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.topology.ProcId;
@@ -152,7 +153,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
     }
 
     private CompletableFuture<?> stopAtExit() {
-      onStage.invoke(() -> abort("the ActorSystem of its caller was terminated"));
+      onStage.invoke(() -> fail(Lifetime.get(ranks.system()).failure()));
       return ended.thenCompose(done -> ranks.stopActors(name));
     }
 
@@ -341,14 +342,7 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
       outages.onReply(worker);
       scheduler.onReport(worker, report);
       run.flush();
-      report
-          .fatal()
-          .ifPresent(
-              fault -> {
-                last = Optional.of(Task.fatal(fault.toException()));
-                scheduler.discardUnfinished();
-                end();
-              });
+      report.fatal().ifPresent(fault -> fail(fault.toException()));
     }
 
     private void onUnsent(int worker, Throwable cause) {
@@ -432,11 +426,24 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
       }
     }
 
+    /** Ends the whole map with an error, and discards its unfinished items. */
+    private void fail(RuntimeException error) {
+      last = Optional.of(Task.fatal(error));
+      scheduler.discardUnfinished();
+      end();
+    }
+
     /**
      * Ends the {@code Compute.map} call, and fails each unfinished item. If the input has not
-     * ended, the stream fails after those items.
+     * ended, the stream fails after those items. If the caller is terminating, fails the whole map
+     * instead.
      */
     private void abort(String cause) {
+      Lifetime lifetime = Lifetime.get(ranks.system());
+      if (lifetime.isEnding()) {
+        fail(lifetime.failure());
+        return;
+      }
       MeshException failure = new MeshException(workers + ": the map can't continue: " + cause);
       scheduler.abort(failure);
       if (!isClosed(in)) {

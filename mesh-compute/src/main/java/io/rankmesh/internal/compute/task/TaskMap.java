@@ -24,6 +24,7 @@ import io.rankmesh.internal.compute.closure.CodeServer.Prepared;
 import io.rankmesh.internal.compute.graph.Digests;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.concurrent.Lifetime;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.settings.MeshProps;
 import java.util.ArrayList;
@@ -300,13 +301,19 @@ public record TaskMap<T, R>(
 
     private List<Task> nextChunk() {
       try {
-        return Background.fromAkka(queue().pull()).get().orElse(List.of());
+        return Lifetime.get(map.ranks.system())
+            .run(() -> Background.fromAkka(queue().pull()))
+            .get()
+            .orElse(List.of());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new CancellationException(map.ranks + ": the caller of the map was interrupted");
       } catch (ExecutionException e) {
         if (e.getCause() instanceof CheckpointException unwritten) {
           throw unwritten;
+        }
+        if (e.getCause() instanceof MeshException failure && failure.isSystemTerminated()) {
+          throw failure;
         }
         throw isClosed
             ? new CancellationException(map.ranks + ": the map was closed")
