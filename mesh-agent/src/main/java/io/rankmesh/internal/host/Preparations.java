@@ -34,6 +34,7 @@ final class Preparations {
 
   private final int maxRunning;
   private final ClassLoader loader;
+  private final Duration retryDelay;
   private final Set<Task> waiting = new LinkedHashSet<>();
 
   /** The waiting tasks whose ranks are down. */
@@ -48,6 +49,11 @@ final class Preparations {
    * @param loader the context class loader for the application's code
    */
   Preparations(int maxRunning, ClassLoader loader) {
+    this(maxRunning, loader, RETRY_DELAY);
+  }
+
+  Preparations(int maxRunning, ClassLoader loader, Duration retryDelay) {
+    this.retryDelay = retryDelay;
     this.maxRunning = maxRunning;
     this.loader = loader;
   }
@@ -179,7 +185,7 @@ final class Preparations {
       startNext();
     } else {
       deactivate(task);
-      Background.after(RETRY_DELAY).execute(() -> enqueue(task));
+      Background.after(retryDelay).execute(() -> enqueue(task));
     }
     if (!task.isReleased) {
       task.onAttempt.run();

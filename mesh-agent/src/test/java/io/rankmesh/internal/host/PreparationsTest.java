@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.internal.host.Preparations.Task;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.WorldId;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -74,6 +77,58 @@ class PreparationsTest {
     get(preparations.whenClosed());
 
     assertThat(steps).containsExactly("load first");
+  }
+
+  @Test
+  void aFailedLoadIsRepeatedUntilItSucceeds() {
+    Preparations eager = new Preparations(1, getClass().getClassLoader(), Duration.ZERO);
+    AtomicInteger attempts = new AtomicInteger();
+    Task task =
+        eager.start(
+            new WorldId("index").proc(0),
+            () -> {
+              if (attempts.incrementAndGet() < 3) {
+                throw new IOException("the disk is busy");
+              }
+              return "value";
+            },
+            () -> {});
+
+    get(task.value());
+
+    assertThat(attempts).hasValue(3);
+    assertThat(task.error()).isEmpty();
+  }
+
+  @Test
+  void aValueThatFailsToCloseDoesNotBlockItsRank() {
+    AutoCloseable broken =
+        () -> {
+          throw new IOException("the disk is gone");
+        };
+    Task first = preparations.start(new WorldId("index").proc(0), () -> broken, () -> {});
+    get(first.value());
+
+    preparations.release(first);
+
+    get(start(0, "second", () -> "").value());
+  }
+
+  @Test
+  void aLoadWaitsWhileTheMostThatMayRunAreRunning() {
+    running(gate::get);
+    Task second = start(1, "second", () -> "");
+    Task down = start(2, "down", gate::get);
+    preparations.prioritize(down);
+    Task alsoDown = start(3, "also down", () -> "");
+    preparations.prioritize(alsoDown);
+    Waiting.until("the urgent load", () -> steps.contains("load down"));
+    assertThat(steps).containsExactly("load first", "load down");
+
+    gate.complete("");
+
+    get(second.value());
+    get(alsoDown.value());
   }
 
   @Test

@@ -344,6 +344,43 @@ class ServiceMemberTest {
   }
 
   @Test
+  void aNewMemberSettlesOnlyAfterItHasRunForAWhile() {
+    start(declare(worker()));
+
+    Waiting.until(
+        "the member to settle",
+        () -> {
+          pass(STEP);
+          return states.contains(new State.Serving(/* isSettled= */ true));
+        });
+
+    assertThat(states)
+        .containsExactly(
+            new State.Serving(/* isSettled= */ false), new State.Serving(/* isSettled= */ true));
+  }
+
+  @Test
+  void aMemberWhoseRestartIsSlowNoLongerServes() {
+    start(
+        declare(
+            Behaviors.setup(
+                context -> {
+                  if (starts.get() > 1) {
+                    Waiting.await(released);
+                  }
+                  return worker();
+                })));
+
+    cast("bad");
+
+    try {
+      passTimeUntil(State.Loading.class);
+    } finally {
+      released.countDown();
+    }
+  }
+
+  @Test
   void isStuckIfItIgnoresTheInterrupt() {
     CompletableFuture<Behavior<Object>> blocked = new CompletableFuture<>();
     start(declare(Behaviors.setup(context -> blocked.join())));
