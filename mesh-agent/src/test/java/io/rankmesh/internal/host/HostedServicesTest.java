@@ -23,6 +23,7 @@ import io.rankmesh.internal.proc.MemberSetup.State;
 import io.rankmesh.internal.protocol.ServiceReport;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.ProcIncarnations;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
@@ -113,7 +114,7 @@ class HostedServicesTest {
   void aPlanWithoutTheServiceCancelsItsMoves() {
     prepare(0);
 
-    host.agent.tell(new HostMessage.ServicePlan(EPOCH, Map.of(), Set.of()));
+    host.agent.tell(new HostMessage.ServicePlan(EPOCH, 0, Map.of(), Set.of()));
 
     awaitSteps(0, "load", "close");
   }
@@ -159,7 +160,8 @@ class HostedServicesTest {
   void aPlanOfAFormerControlPlaneCancelsNoMove() {
     prepare(0);
 
-    host.agent.tell(new HostMessage.ServicePlan(new Epoch(EPOCH.value() - 1), Map.of(), Set.of()));
+    host.agent.tell(
+        new HostMessage.ServicePlan(new Epoch(EPOCH.value() - 1), 0, Map.of(), Set.of()));
 
     assertThat(report().prepared()).containsExactly(0);
   }
@@ -429,13 +431,57 @@ class HostedServicesTest {
     plan();
     next(reports, report -> report.prepared().isEmpty());
     assertThat(ready).isNotDone();
-    host.agent.tell(new HostMessage.ServicePlan(EPOCH, Map.of(), Set.of(SERVE)));
+    host.agent.tell(new HostMessage.ServicePlan(EPOCH, 0, Map.of(), Set.of(SERVE)));
     next(reports, ServiceReport::isReady);
     assertThat(ready).isDone();
     host.spawn(SERVICE, SERVE, 0);
     next(reports, report -> report.serving().contains(0));
     stopProc(LONG);
     next(reports, report -> report.serving().isEmpty());
+  }
+
+  @Test
+  @DisplayName("SA-26: a host confirms the stop of a service only when its stuck member has ended")
+  void aStuckMemberKeepsAStopUnconfirmed() {
+    held.add("work 0");
+    serve(0);
+    members.get(0).tell("work");
+    awaitSteps(0, "load", "start", "work");
+
+    assertThat(stopService().stuck()).containsExactly(SERVE.proc(0));
+    assertThat(stopService().confirmsStopOf(SERVE)).as("a repeated stop").isFalse();
+
+    gate.complete(Done.getInstance());
+    host.exits.receiveMessage();
+    assertThat(stopService().confirmsStopOf(SERVE)).isTrue();
+  }
+
+  private HostStopResult stopService() {
+    return host.stopWorld(SERVE, Duration.ZERO).receiveMessage();
+  }
+
+  @Test
+  @DisplayName("SA-32: a plan with a new number is confirmed without a poll")
+  void aPlanWithANewNumberIsConfirmed() {
+    TestProbe<HostMessage.Announcement> reports = subscribe();
+
+    for (long number : List.of(1L, 2L)) {
+      host.agent.tell(new HostMessage.ServicePlan(EPOCH, number, Map.of(), Set.of()));
+      next(reports, report -> report.plan().equals(new ServiceReport.PlanId(EPOCH, number)));
+    }
+  }
+
+  @Test
+  @DisplayName("SA-35: a member that has been told to stop is not reported as serving")
+  void aStoppingMemberDoesNotServe() {
+    held.add("work 0");
+    serve(0);
+    members.get(0).tell("work");
+    awaitSteps(0, "load", "start", "work");
+
+    host.stopWorld(SERVE, LONG);
+
+    assertThat(report().serving()).isEmpty();
   }
 
   private AutoCloseable load(Point point) {
@@ -493,7 +539,7 @@ class HostedServicesTest {
   private void plan(int... arriving) {
     host.agent.tell(
         new HostMessage.ServicePlan(
-            EPOCH, Map.of(SERVE, RankSet.of(IntStream.of(arriving))), Set.of()));
+            EPOCH, 0, Map.of(SERVE, RankSet.of(IntStream.of(arriving))), Set.of()));
   }
 
   private void prepare(int... ranks) {
