@@ -159,6 +159,9 @@ class SoleNodeServiceTest {
 
       assertThat(get(mesh.stop(List.of(world), Duration.ZERO)).unresponsive()).hasSize(1);
       assertThat(get(mesh.snapshot(SnapshotFilter.world(world))).worlds()).isEmpty();
+      Ask<String> hurried = ledger.ask(String.class, Ping::new).withTimeout(Duration.ofMillis(10));
+      Waiting.untilAsserted(
+          () -> assertThatThrownBy(() -> get(hurried.one())).hasMessageContaining("interrupt"));
     } finally {
       database.complete(Done.getInstance());
     }

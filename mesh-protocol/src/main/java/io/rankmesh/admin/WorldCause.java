@@ -201,7 +201,7 @@ public sealed interface WorldCause {
   record CannotStop(String node, ProcId proc, String activity) implements WorldCause {
     @Override
     public String toString() {
-      return "host %s can't stop %s, whose member ignores an interrupt (%s); the rank starts again when that code returns, or when you have restarted that node"
+      return "host %s can't stop %s, whose member ignores an interrupt (%s); the rank starts again when that code returns, or when you have restarted the JVM of that node"
           .formatted(RankFailure.address(node), proc, activity);
     }
   }

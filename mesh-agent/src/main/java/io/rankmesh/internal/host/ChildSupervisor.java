@@ -7,6 +7,7 @@ import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcTermination.Step;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.diagnostics.ChildState;
 import io.rankmesh.internal.error.Throwables;
@@ -406,9 +407,12 @@ public final class ChildSupervisor {
     return Stream.concat(table.procs().stream(), members.keySet().stream()).distinct().toList();
   }
 
-  /** Returns the procs of services that the host has given up on, and whose members still run. */
-  Stream<ProcIncarnation> stuck() {
-    return members.keySet().stream().filter(lifecycle::isAbandoned);
+  /** Returns the members of services that still run, although the host has given up on them. */
+  List<WorldCause.CannotStop> stuck() {
+    return members.keySet().stream()
+        .filter(lifecycle::isAbandoned)
+        .map(proc -> new WorldCause.CannotStop(setup.node(), proc.proc(), services.activity(proc)))
+        .toList();
   }
 
   /** Returns the state of each service that this host has declared. */

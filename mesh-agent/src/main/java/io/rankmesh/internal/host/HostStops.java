@@ -23,7 +23,6 @@ import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.system.HostReport;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.topology.ProcIncarnation;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -137,9 +136,7 @@ public final class HostStops {
 
   /** Replies after the control plane has been notified of the stopped procs. */
   private void reply(StopDone done) {
-    HostStopResult result =
-        HostStopResult.of(
-            setup.node(), done.exited(), children.stuck().map(ProcIncarnation::proc).toList());
+    HostStopResult result = HostStopResult.of(setup.node(), done.exited(), children.stuck());
     ActorRef<HostStopResult> caller = requireNonNull(callers.get(done.stop()));
     ActorRef<HostAgentCommand> self = context.getSelf();
     ControlTransport transport = LinkTransport.get(context.getSystem());

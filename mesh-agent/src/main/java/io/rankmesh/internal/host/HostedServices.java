@@ -92,6 +92,13 @@ public final class HostedServices {
     of(proc.proc()).ifPresent(service -> service.onTerminated(proc));
   }
 
+  /** Returns what the member of a proc was doing when it failed to stop. */
+  String activity(ProcIncarnation proc) {
+    return of(proc.proc()).orElseThrow().members.get(proc) instanceof State.Stuck stuck
+        ? stuck.activity()
+        : "in a handler";
+  }
+
   public void onMemberChanged(HostAgentCommand.MemberChanged change) {
     of(change.proc().proc()).orElseThrow().change(change.proc(), change.state());
   }

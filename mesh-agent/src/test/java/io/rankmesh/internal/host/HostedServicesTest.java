@@ -18,6 +18,7 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.Preparation;
 import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.agent.HostAgent;
 import io.rankmesh.internal.proc.MemberSetup.State;
 import io.rankmesh.internal.protocol.ServiceReport;
@@ -447,8 +448,11 @@ class HostedServicesTest {
     serve(0);
     members.get(0).tell("work");
     awaitSteps(0, "load", "start", "work");
+    stopProc(Duration.ZERO);
 
-    assertThat(stopService().stuck()).containsExactly(SERVE.proc(0));
+    assertThat(stopService().stuck())
+        .map(WorldCause.CannotStop::proc)
+        .containsExactly(SERVE.proc(0));
     assertThat(stopService().confirmsStopOf(SERVE)).as("a repeated stop").isFalse();
 
     gate.complete(Done.getInstance());

@@ -19,9 +19,11 @@ import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.ProcInfo;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
+import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.messaging.Directory;
@@ -237,9 +239,21 @@ public final class ServiceClient implements Directory, ObservedService {
   @Override
   public String whyUnavailable(ActorId member) {
     CachedWorld world = watch.state();
-    return world.isCreated()
-        ? new RankLocations(world).whyUnavailable(member)
-        : "the service has not started; it needs the control plane, and a node with the role mesh-host that has declared it";
+    if (world.isCreated()) {
+      return new RankLocations(world).whyUnavailable(member);
+    }
+    return stuckPredecessor()
+        .map(cause -> "the service was stopped, and waits for one of its old members: " + cause)
+        .orElse(
+            "the service has not started; it needs the control plane, and a node with the role mesh-host that has declared it");
+  }
+
+  private Optional<WorldCause> stuckPredecessor() {
+    return watch.previousEnd().orElse(null) instanceof TerminationCause.Stopped stopped
+        ? stopped.causes().others().stream()
+            .filter(WorldCause.CannotStop.class::isInstance)
+            .findFirst()
+        : Optional.empty();
   }
 
   private Optional<FailureCause> conflictWith(CachedWorld world) {

@@ -45,6 +45,7 @@ public final class WorldWatch implements WorldSubscription.Listener {
   private final ControlPlaneClient client;
   private final WorldRef ref;
   private final boolean followsName;
+  private volatile Optional<TerminationCause> previousEnd = Optional.empty();
   private final Links links;
   private final Set<Listener> listeners = new LinkedHashSet<>();
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
@@ -93,6 +94,13 @@ public final class WorldWatch implements WorldSubscription.Listener {
     subscription.complete(
         client.start(
             Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()), "watch"));
+  }
+
+  /**
+   * Returns how the last world of the name has ended, if this watch follows a name and saw that.
+   */
+  Optional<TerminationCause> previousEnd() {
+    return previousEnd;
   }
 
   public ControlPlaneClient client() {
@@ -184,6 +192,7 @@ public final class WorldWatch implements WorldSubscription.Listener {
   public void onUpdate(WorldCache.Applied update) {
     for (WorldDiff diff : update.diffs()) {
       if (followsName && diff.after().end().isPresent()) {
+        previousEnd = diff.after().end();
         apply(last -> new WorldDiff(last, CachedWorld.unknown(ref), RankSet.none()));
         continue;
       }

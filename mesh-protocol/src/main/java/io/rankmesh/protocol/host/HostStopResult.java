@@ -3,8 +3,8 @@ package io.rankmesh.protocol.host;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ProcTermination.Step;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.protocol.ProtocolMessage;
-import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
@@ -19,15 +19,19 @@ import java.util.stream.Stream;
  *
  * @param node address of the host's cluster node
  * @param ended the procs that this request terminated, grouped by outcome
- * @param stuck the procs of services whose members have outlasted their interrupt, and still run.
- *     The stop is not confirmed while there are any.
+ * @param stuck the members of services that have outlasted their interrupt, and still run. The stop
+ *     is not confirmed while there are any.
  * @param ignored the reason when nothing was stopped because the request had an older epoch
  */
 public record HostStopResult(
-    String node, List<ProcTerminations> ended, List<ProcId> stuck, Optional<String> ignored)
+    String node,
+    List<ProcTerminations> ended,
+    List<WorldCause.CannotStop> stuck,
+    Optional<String> ignored)
     implements ProtocolMessage {
   /** Creates the result for procs that have terminated. */
-  public static HostStopResult of(String node, List<ProcTermination> ended, List<ProcId> stuck) {
+  public static HostStopResult of(
+      String node, List<ProcTermination> ended, List<WorldCause.CannotStop> stuck) {
     Map<ProcTerminations, List<Integer>> ranks = new LinkedHashMap<>();
     for (ProcTermination termination : ended) {
       var alike =
@@ -50,7 +54,8 @@ public record HostStopResult(
 
   /** Returns whether the request was obeyed, and has left no member of this world running. */
   public boolean confirmsStopOf(WorldId world) {
-    return ignored.isEmpty() && stuck.stream().noneMatch(proc -> proc.world().equals(world));
+    return ignored.isEmpty()
+        && stuck.stream().noneMatch(member -> member.proc().world().equals(world));
   }
 
   /** Returns each proc that this request terminated. */

@@ -198,6 +198,10 @@ public final class ServiceMember<M> {
   /** Reports a member that has outlasted its interrupt. */
   public void onAbortTimeout() {
     if (ledger.running().contains(id)) {
+      LOG.warn(
+          "{}: ignores its interrupt ({}), so its rank can't start again; if that code does not return, restart this JVM",
+          id,
+          lastActivity);
       report(new State.Stuck(lastActivity));
     }
   }

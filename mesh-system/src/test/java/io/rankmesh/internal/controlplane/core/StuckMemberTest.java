@@ -3,6 +3,7 @@ package io.rankmesh.internal.controlplane.core;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.ChangeReply;
 import io.rankmesh.protocol.host.HostStopResult;
@@ -34,8 +35,13 @@ class StuckMemberTest {
   }
 
   private void hostAnswers(List<ProcId> stuck) {
-    HostStopResult result = HostStopResult.of("a", List.of(), stuck);
+    HostStopResult result =
+        HostStopResult.of("a", List.of(), stuck.stream().map(StuckMemberTest::cause).toList());
     scene.effectsOf(core -> core.hosts().stopped(stop, result, scene.now));
+  }
+
+  private static WorldCause.CannotStop cause(ProcId proc) {
+    return new WorldCause.CannotStop("a", proc, "handling Query");
   }
 
   private void hostsReport() {
@@ -55,11 +61,13 @@ class StuckMemberTest {
   }
 
   @Test
-  void theReportOfTheStopNamesTheMember() {
+  void theReportOfTheStopAndTheLastStateNameTheMember() {
     assertThat(scene.all(Effect.Reply.class).get(0).report().unresponsive())
         .singleElement()
         .asString()
         .contains("train[0]");
+    assertThat(scene.all(Effect.Archive.class).get(0).last().state().causes().others())
+        .containsExactly(cause(TRAIN.proc(0)));
   }
 
   @Test

@@ -2,8 +2,8 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.protocol.host.HostStopResult;
-import io.rankmesh.topology.ProcId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -33,7 +33,7 @@ final class HostStop {
     return awaited.isEmpty();
   }
 
-  void reply(String node, List<ProcId> stuck) {
+  void reply(String node, List<WorldCause.CannotStop> stuck) {
     reply.accept(HostStopResult.of(node, ends, stuck));
   }
 }

@@ -2,6 +2,7 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.HostNode;
@@ -354,7 +355,11 @@ final class SimulatedHost {
     for (HostStop stop : List.copyOf(stops)) {
       if (stop.isComplete()) {
         stops.remove(stop);
-        stop.reply(id.node(), abandoned.stream().map(SimulatedProc::id).toList());
+        stop.reply(
+            id.node(),
+            abandoned.stream()
+                .map(proc -> new WorldCause.CannotStop(id.node(), proc.id(), "in a handler"))
+                .toList());
       }
     }
     if (isShuttingDown && stops.isEmpty()) {

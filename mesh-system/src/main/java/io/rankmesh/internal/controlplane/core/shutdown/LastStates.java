@@ -16,6 +16,9 @@ import java.util.TreeMap;
 
 /** Builds the last state of a world, in which stopped ranks are distinguished from failed ones. */
 final class LastStates {
+  /** The most stuck members that are listed, so that the state fits into a message. */
+  private static final int MAX_STUCK = 20;
+
   private LastStates() {}
 
   /**
@@ -54,10 +57,14 @@ final class LastStates {
 
   /**
    * Returns the final problems of a world, including failures reported during its stop. An eviction
-   * keeps its causes even if unreachable ranks have returned.
+   * keeps its causes even if unreachable ranks have returned. A service's stuck members are listed,
+   * because they keep it from starting again.
    */
   private static WorldProblems problems(WorldShutdown shutdown, WorldSnapshot after) {
     WorldProblems last = after.problems();
+    if (!shutdown.stuckMembers().isEmpty()) {
+      return last.with(shutdown.stuckMembers().stream().limit(MAX_STUCK).toList());
+    }
     return shutdown
         .ending()
         .evictedFor()

@@ -3,6 +3,7 @@ package io.rankmesh.internal.controlplane.core.state;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ShutdownReport;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +41,7 @@ public final class WorldShutdown {
   private final Map<String, ClusterNode> awaitedHosts = new TreeMap<>();
 
   /** The members of a service that ignore an interrupt, with their hosts. */
-  private final Map<ProcId, ClusterNode> stuck = new TreeMap<>();
+  private final Map<WorldCause.CannotStop, ClusterNode> stuck = new LinkedHashMap<>();
 
   private final Set<MeshName> stopped = new LinkedHashSet<>();
   private final List<ActorId> actorsStopped = new ArrayList<>();
@@ -149,6 +151,11 @@ public final class WorldShutdown {
         .toList();
   }
 
+  /** Returns the members that still run, although their hosts have replied. */
+  public List<WorldCause> stuckMembers() {
+    return List.copyOf(stuck.keySet());
+  }
+
   /** Handles a proc's reply. Replies from other incarnations are ignored. */
   public void procReplied(ProcStopResult result) {
     if (!result.incarnation().equals(requested.get(result.proc()))) {
@@ -185,8 +192,8 @@ public final class WorldShutdown {
   public void hostReplied(ClusterNode host, HostStopResult result) {
     awaitedHosts.remove(result.node());
     result.stuck().stream()
-        .filter(proc -> proc.world().equals(world))
-        .forEach(proc -> stuck.put(proc, host));
+        .filter(member -> member.proc().world().equals(world))
+        .forEach(member -> stuck.put(member, host));
     for (ProcTermination end :
         result.each().filter(termination -> termination.proc().world().equals(world)).toList()) {
       ended.put(end.proc(), end);
@@ -209,11 +216,11 @@ public final class WorldShutdown {
     List<String> unanswered = new ArrayList<>();
     awaitedProcs.forEach((proc, node) -> unanswered.add("proc " + proc + " on " + node));
     awaitedHosts.keySet().forEach(node -> unanswered.add("host on " + node));
-    stuck.forEach(
-        (proc, node) ->
-            unanswered.add(
-                "the member of %s on %s, which ignores an interrupt; the service starts again when its handler returns, or when you have restarted that node"
-                    .formatted(proc, node.address())));
+    for (WorldCause.CannotStop member : stuck.keySet()) {
+      unanswered.add(
+          "the member of %s on %s (it ignores an interrupt, and keeps its service down until its handler returns or its JVM ends)"
+              .formatted(member.proc(), member.node()));
+    }
     return new ShutdownReport(
         world.equals(WorldId.SYSTEM) ? List.of() : List.of(world),
         List.copyOf(stopped),
