@@ -130,7 +130,7 @@ class HandoverTest {
   void returnsWhatHasNotBegunInTime() {
     startBusyActor(shared.proc(world.proc(0).toString()));
 
-    handOver(Duration.ZERO);
+    requestHandOver(Duration.ZERO);
 
     expectReturned(1, 2);
     awaitExit();
@@ -146,7 +146,7 @@ class HandoverTest {
       client.send(inbox, 1); // waits for an address, and the next one waits behind it
       proc = here.proc(world.proc(0).toString());
       client.send(inbox, 2);
-      handOver(Duration.ZERO);
+      requestHandOver(Duration.ZERO);
       Waiting.until("the exit", () -> here.links.local(proc.id) == null);
     } finally {
       resumed.complete(null);
@@ -235,7 +235,7 @@ class HandoverTest {
     caster.waited = TestCaster.TIMEOUT;
     ask();
 
-    handOver(LONG);
+    requestHandOver(LONG);
 
     awaitExit();
     assertThat(heard.receiveSeveralMessages(2)).containsExactly(1, 2);
@@ -315,11 +315,14 @@ class HandoverTest {
     return TestCaster.workers(world, Optional.empty(), Map.of(0, 1L), rank -> proc.node);
   }
 
+  /** Waits until the handover has begun. The proc must be unable to exit, or it may never reply. */
   private void handOver(Duration gracePeriod) {
+    requestHandOver(gracePeriod);
+    proc.settle();
+  }
+
+  private void requestHandOver(Duration gracePeriod) {
     proc.agent.tell(new HandOver("a test", gracePeriod, LONG));
-    if (!gracePeriod.isZero()) {
-      proc.settle();
-    }
   }
 
   private void expectReturned(Object... messages) {
