@@ -120,7 +120,7 @@ class ConfirmationsTest {
   @DisplayName("SA-32: a confirmation that has grown old is asked for again")
   void anOldConfirmationDoesNotCount() {
     confirmTheMove();
-    scene.passes(Scene.LIMITS.slowWrite().multipliedBy(3));
+    scene.passes(Scene.LIMITS.slowWrite().multipliedBy(5));
 
     plan();
     assertThat(scene.ended()).isEmpty();
@@ -135,7 +135,7 @@ class ConfirmationsTest {
     assertThat(scene.deadlines()).contains(REPEAT);
     scene.forgetEffects();
 
-    scene.passes(Scene.LIMITS.slowWrite().multipliedBy(3));
+    scene.passes(Scene.LIMITS.slowWrite().multipliedBy(5));
     scene.effectsOf(core -> core.deadlineExpired(REPEAT, scene.now));
     hosts.obey();
     assertThat(hosts.layout()).isEqualTo("b");

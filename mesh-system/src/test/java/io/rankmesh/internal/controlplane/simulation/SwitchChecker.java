@@ -25,7 +25,7 @@ import java.util.Set;
  */
 final class SwitchChecker {
   /** The greatest age of the facts on which a stop may rely. */
-  private static final long RECENT = 2 * Times.SLOW_WRITE + 2 * Times.TICK;
+  private static final long RECENT = 4 * Times.SLOW_WRITE + 2 * Times.TICK;
 
   private final Mesh mesh;
   private final Set<ProcIncarnation> restarted = new HashSet<>();

@@ -83,12 +83,13 @@ final class Confirmations {
   }
 
   /**
-   * Returns for how long the answers to a request count. The request may wait for the write in
-   * progress and for its own. Its answer waits for the delay of a report and then for that of a
-   * round, which is as long.
+   * Returns for how long the answers to a request count. The request and the round that reads its
+   * answer may each wait for the write in progress and for one of their own. The answer also waits
+   * for the delay of a report and for that of a round, which is as long.
    */
   private Duration maxAge() {
-    return state.limits().slowWrite().plus(Services.planningDelay(state)).multipliedBy(2);
+    Duration writes = state.limits().slowWrite().multipliedBy(4);
+    return writes.plus(Services.planningDelay(state).multipliedBy(2));
   }
 
   /** Returns the number for the next plan of a host. */
