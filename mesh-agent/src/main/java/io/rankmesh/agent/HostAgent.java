@@ -113,6 +113,12 @@ public final class HostAgent {
    */
   private Instant downedHostsStopAt = Instant.MIN;
 
+  /**
+   * Whether the host has been shut down on request. The agent then stays only while a member of a
+   * service is stuck, so that a later mesh in the same cluster does not start that rank again.
+   */
+  private boolean isStopped;
+
   private HostAgent(
       ActorContext<HostAgentCommand> context,
       ActorRef<HostMessage> self,
@@ -274,7 +280,7 @@ public final class HostAgent {
         .onMessage(ChildLaunched.class, then(children::onLaunched))
         .onMessage(ChildExited.class, then(this::onChildExited))
         .onMessage(ProgramReady.class, then(ready -> children.onProgramReady(ready.proc())))
-        .onMessage(AgentTerminated.class, then(this::onAgentTerminated))
+        .onMessage(AgentTerminated.class, this::onAgentTerminated)
         .onMessage(JoinTimeout.class, then(children::onJoinTimeout))
         .onMessage(StopDue.class, then(children.stopper()::onStopDue))
         .onMessage(KillDue.class, then(children.stopper()::onKillDue))
@@ -296,9 +302,14 @@ public final class HostAgent {
     completeMeshChange();
   }
 
-  private void onAgentTerminated(AgentTerminated agent) {
+  private Behavior<HostAgentCommand> onAgentTerminated(AgentTerminated agent) {
     stops.onExited(children.onAgentTerminated(agent.proc()));
     completeMeshChange();
+    if (!isStopped) {
+      return Behaviors.same();
+    }
+    lastPoll.ifPresent(this::announce);
+    return stopUnlessStuck();
   }
 
   private static <M> Function<M, Behavior<HostAgentCommand>> then(Consumer<M> handler) {
@@ -314,8 +325,15 @@ public final class HostAgent {
   }
 
   private Behavior<HostAgentCommand> onOutputRead() {
-    setup.onTerminated().accept(lifecycle.requestedStop().orElseThrow());
-    return Behaviors.stopped();
+    if (!isStopped) {
+      isStopped = true;
+      setup.onTerminated().accept(lifecycle.requestedStop().orElseThrow());
+    }
+    return stopUnlessStuck();
+  }
+
+  private Behavior<HostAgentCommand> stopUnlessStuck() {
+    return children.stuck().isEmpty() ? Behaviors.stopped() : Behaviors.same();
   }
 
   private void onReceived(HostMessage message) {
@@ -491,7 +509,8 @@ public final class HostAgent {
             ProcIncarnations.of(children.mayBeRunning()),
             children.health().poll(),
             children.reportServices(),
-            setup.now().isBefore(downedHostsStopAt)));
+            setup.now().isBefore(downedHostsStopAt),
+            isStopped));
   }
 
   private void stopWorld(HostMessage.StopWorld stop) {

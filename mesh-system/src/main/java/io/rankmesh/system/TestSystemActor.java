@@ -154,7 +154,9 @@ public final class TestSystemActor {
     polled
         .expectMessageClass(HostMessage.Announce.class)
         .replyTo()
-        .tell(new HostMessage.Announcement(node, List.of(), Optional.empty(), Map.of(), false));
+        .tell(
+            new HostMessage.Announcement(
+                node, List.of(), Optional.empty(), Map.of(), false, false));
     return agent;
   }
 

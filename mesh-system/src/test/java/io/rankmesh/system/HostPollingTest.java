@@ -81,7 +81,7 @@ class HostPollingTest {
         .replyTo()
         .tell(
             new HostMessage.Announcement(
-                idle.host(), List.of(unwanted), Optional.empty(), Map.of(), false));
+                idle.host(), List.of(unwanted), Optional.empty(), Map.of(), false, false));
 
     assertThat(agent.expectMessageClass(HostMessage.TerminateProcs.class).procs())
         .isEqualTo(unwanted);
@@ -112,7 +112,8 @@ class HostPollingTest {
     poll()
         .replyTo()
         .tell(
-            new HostMessage.Announcement(host, List.of(), Optional.of("no fork"), Map.of(), false));
+            new HostMessage.Announcement(
+                host, List.of(), Optional.of("no fork"), Map.of(), false, false));
 
     assertThat(plane.snapshot().idleHosts()).containsExactly("h");
   }

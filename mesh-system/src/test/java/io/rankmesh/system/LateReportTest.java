@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import io.rankmesh.admin.HostInfo;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.internal.protocol.ServiceReport;
@@ -12,21 +13,25 @@ import io.rankmesh.internal.protocol.ServiceReport.FailedStarts;
 import io.rankmesh.internal.protocol.ServiceReport.PlanId;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.host.ProcIncarnations;
 import io.rankmesh.protocol.system.HostReport;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The report of a leaving host that reaches a new control plane only after its node has gone. */
+/** Reports that reach a new control plane from hosts that it must not use. */
 class LateReportTest {
   @AutoClose("shutdownTestKit")
   private static final ActorTestKit KIT = TestKits.create(ManualScheduler.config());
@@ -68,6 +73,37 @@ class LateReportTest {
     assertThat(plan.ready()).containsExactly(TRAIN);
   }
 
+  @Test
+  @DisplayName(
+      "SA-29: a service waits for a stuck member on a host that an earlier mesh has stopped")
+  void aStoppedHostGetsNoRanksButHoldsBackItsService() {
+    TestPlane plane = new TestPlane(KIT);
+    TestProbe<HostMessage> stopped = KIT.createTestProbe(HostMessage.class);
+    plane.hostUp("stopped", stopped);
+    HostNode host = plane.announcement("stopped", Optional.empty(), stopped).host();
+    var replyTo = stopped.expectMessageClass(HostMessage.Announce.class).replyTo();
+    Consumer<List<ProcIncarnations>> reports =
+        procs ->
+            replyTo.tell(
+                new HostMessage.Announcement(
+                    host,
+                    procs,
+                    Optional.empty(),
+                    Map.of(TRAIN, IDLE),
+                    false,
+                    /* isStopped= */ true));
+
+    reports.accept(ProcIncarnations.of(List.of(new ProcIncarnation(TRAIN.proc(0), 1))));
+    declare(plane, "new");
+    plane.timePasses(Duration.ofMinutes(2));
+    assertThat(plane.snapshot().worlds()).isEmpty();
+
+    reports.accept(List.of());
+    assertThat(plane.snapshot().worlds()).hasSize(1);
+    assertThat(plane.snapshot().worlds().get(0).hosts()).map(HostInfo::node).containsExactly("new");
+    assertThat(plane.snapshot().idleHosts()).isEmpty();
+  }
+
   private static TestProbe<HostMessage> declare(TestPlane plane, String node) {
     TestProbe<HostMessage> agent = KIT.createTestProbe(HostMessage.class);
     TestProbe<HostMessage> polled = KIT.createTestProbe(HostMessage.class);
@@ -78,7 +114,7 @@ class LateReportTest {
         .replyTo()
         .tell(
             new HostMessage.Announcement(
-                host, List.of(), Optional.empty(), Map.of(TRAIN, IDLE), false));
+                host, List.of(), Optional.empty(), Map.of(TRAIN, IDLE), false, false));
     return agent;
   }
 }

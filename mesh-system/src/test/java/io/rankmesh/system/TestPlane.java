@@ -146,6 +146,7 @@ final class TestPlane {
         List.of(),
         Optional.empty(),
         Map.of(),
+        false,
         false);
   }
 

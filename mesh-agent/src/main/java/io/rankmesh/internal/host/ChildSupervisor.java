@@ -408,7 +408,7 @@ public final class ChildSupervisor {
   }
 
   /** Returns the members of services that still run, although the host has given up on them. */
-  List<WorldCause.CannotStop> stuck() {
+  public List<WorldCause.CannotStop> stuck() {
     return members.keySet().stream()
         .filter(lifecycle::isAbandoned)
         .map(proc -> new WorldCause.CannotStop(setup.node(), proc.proc(), services.activity(proc)))

@@ -460,6 +460,28 @@ class HostedServicesTest {
     assertThat(stopService().confirmsStopOf(SERVE)).isTrue();
   }
 
+  @Test
+  @DisplayName("SA-29: a host that has been shut down reports a stuck member to the next mesh")
+  void aStoppedHostReportsAStuckMember() {
+    held.add("work 0");
+    serve(0);
+    members.get(0).tell("work");
+    awaitSteps(0, "load", "start", "work");
+    stopProc(Duration.ZERO);
+    host.stop(Duration.ZERO);
+    Waiting.until("the end of the host", () -> host.ends.get() == 1);
+
+    TestProbe<HostMessage.Announcement> reports = host.probe(HostMessage.Announcement.class);
+    host.agent.tell(new HostMessage.Announce(EPOCH, "the next mesh", reports.getRef()));
+    HostMessage.Announcement stuck = reports.receiveMessage();
+    assertThat(stuck.isStopped()).isTrue();
+    assertThat(stuck.procs()).hasSize(1);
+
+    gate.complete(Done.getInstance());
+    Waiting.until("a report without procs", () -> reports.receiveMessage().procs().isEmpty());
+    reports.expectTerminated(host.agent, Waiting.LIMIT);
+  }
+
   private HostStopResult stopService() {
     return host.stopWorld(SERVE, Duration.ZERO).receiveMessage();
   }

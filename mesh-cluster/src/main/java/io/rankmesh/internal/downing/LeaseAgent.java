@@ -79,9 +79,16 @@ final class LeaseAgent {
    *
    * @param extending whether the node asks for the right to extend its lease
    * @param voters of how many nodes it needs a majority, at least
+   * @param leaving the nodes that it sees leaving, which are not among those
    */
   record Confirm(
-      String node, String recipient, long askedNs, boolean extending, Terms terms, Count voters)
+      String node,
+      String recipient,
+      long askedNs,
+      boolean extending,
+      Terms terms,
+      Count voters,
+      List<String> leaving)
       implements Command, ProtocolMessage {}
 
   /**
@@ -297,8 +304,9 @@ final class LeaseAgent {
     }
     asked.removeIf(node -> node.equals(self) || ledger.hasExited(node));
     Count voters = margin.voters();
+    List<String> leaving = margin.leaving();
     for (String node : asked) {
-      Confirm request = new Confirm(self, node, nowNs, extending, margin.terms(), voters);
+      Confirm request = new Confirm(self, node, nowNs, extending, margin.terms(), voters, leaving);
       send(system, ClusterView.address(node), request);
     }
     return asked;
@@ -331,7 +339,8 @@ final class LeaseAgent {
           missed.keySet().stream()
               .filter(node -> isLost(node) && view.members().controlPlane().contains(node))
               .toList();
-      margin.confirmed(request.node, request.terms, request.voters, AwakeClock.nanos());
+      margin.confirmed(
+          request.node, request.terms, request.voters, request.leaving, AwakeClock.nanos());
       send(
           system,
           sender,

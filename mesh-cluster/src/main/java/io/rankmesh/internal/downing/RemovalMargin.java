@@ -94,11 +94,14 @@ final class RemovalMargin {
    *
    * @param voters of how many nodes the host then needed a majority, at least
    * @param departures the value of {@link #departures} at that time
+   * @param excluded the members that the host saw leaving, whose confirmations it no longer counts
    */
-  private record Confirmation(long leaseEndNs, Count voters, Count departures) {}
+  private record Confirmation(
+      long leaseEndNs, Count voters, Count departures, List<Node> excluded) {}
 
   /**
-   * The nodes that may have confirmed a host since this node last did, up to the host's downing.
+   * The nodes that may have renewed the lease of a host since this node last did, up to the host's
+   * downing.
    *
    * @param remaining those that were still members at the downing
    * @param departed how many others there were
@@ -140,19 +143,36 @@ final class RemovalMargin {
     return voters;
   }
 
+  /** Returns the other nodes that this one sees leaving. They can't renew its lease any more. */
+  synchronized List<String> leaving() {
+    return List.copyOf(
+        members.names(
+            node ->
+                !node.name().equals(self)
+                    && !Members.isUp(node)
+                    && node.status() != Status.JOINING));
+  }
+
   /** Records the terms that another node has stated. */
   synchronized void heard(String node, Terms terms, long nowNs) {
     Peer peer = peer(node, nowNs);
     peer.terms = peer.terms.atLeast(terms);
   }
 
-  /** Records that this node has confirmed a host, which has stated its terms and its voters. */
-  synchronized void confirmed(String host, Terms terms, Count voters, long nowNs) {
+  /**
+   * Records that this node has confirmed a host, which has stated its terms, its {@link #voters}
+   * and the nodes that it sees {@link #leaving}.
+   */
+  synchronized void confirmed(
+      String host, Terms terms, Count voters, List<String> leaving, long nowNs) {
     heard(host, terms, nowNs);
     long leaseEndNs = nowNs + terms.expiry.toNanos();
     // A host with more voters counts on nodes that this one does not know, and would not wait for.
     Count checked = voters.isAtMost(knownVoters) ? voters : Count.NONE;
-    peer(host, nowNs).confirmation = Optional.of(new Confirmation(leaseEndNs, checked, departures));
+    List<Node> excluded =
+        members.nodes().stream().filter(it -> counts(it) && leaving.contains(it.name())).toList();
+    peer(host, nowNs).confirmation =
+        Optional.of(new Confirmation(leaseEndNs, checked, departures, excluded));
   }
 
   /**
@@ -169,8 +189,7 @@ final class RemovalMargin {
     for (Node node : known) {
       Peer peer = peer(node.name(), nowNs);
       if (node.isHost() && !notDown.contains(node.name()) && peer.witnesses.isEmpty()) {
-        Count before = peer.confirmation.map(Confirmation::departures).orElse(departures);
-        peer.witnesses = Optional.of(new Witnesses(remaining, departures.minus(before)));
+        peer.witnesses = Optional.of(witnesses(peer, remaining));
         reported(self, new Report(node.name(), confirmedLeft(peer, nowNs), longest), nowNs);
       }
     }
@@ -180,6 +199,19 @@ final class RemovalMargin {
     voters = Count.of(remaining, isVoter.and(node -> isAdmitted));
     knownVoters = Count.of(remaining, node -> isAdmitted);
     peers.values().removeIf(peer -> nowNs - peer.mentionedNs > 2 * peer.terms.sum().toNanos());
+  }
+
+  private Witnesses witnesses(Peer host, List<Node> remaining) {
+    Count before = host.confirmation.map(Confirmation::departures).orElse(departures);
+    List<Node> excluded = host.confirmation.map(Confirmation::excluded).orElse(List.of());
+    Count excludedAndDeparted = Count.of(excluded, node -> !isAmong(remaining, node));
+    return new Witnesses(
+        remaining.stream().filter(node -> !isAmong(excluded, node)).toList(),
+        departures.minus(before).minus(excludedAndDeparted));
+  }
+
+  private static boolean isAmong(List<Node> nodes, Node node) {
+    return nodes.stream().anyMatch(other -> other.name().equals(node.name()));
   }
 
   private static boolean counts(Node node) {

@@ -57,6 +57,8 @@ class ExhaustiveEmbeddedSafetyTest {
     NODES_HAVE_JUST_JOINED,
     /** The host has seen the nodes which it can't reach exit, and they have not. */
     NODES_ARE_LEAVING,
+    /** Before the partition, the host alone has seen that the other lost nodes are leaving. */
+    LOST_NODES_WERE_LEAVING,
     LOSING_SIDE_HAS_LONGER_SETTINGS,
     LOSING_SIDE_HAS_SHORTER_SETTINGS,
     ONLY_THE_HOST_HAS_LONGER_SETTINGS,
@@ -181,6 +183,10 @@ class ExhaustiveEmbeddedSafetyTest {
       all.forEach(node -> see(node, all, Map.of(), -1));
       if (twist == Twist.NODES_HAVE_JUST_JOINED) {
         see(host, all, unreachedAre(Status.JOINING), -1);
+      } else if (twist == Twist.LOST_NODES_WERE_LEAVING) {
+        Map<String, Status> statuses = new HashMap<>();
+        partition.lost.stream().skip(1).forEach(node -> statuses.put(node, Status.LEAVING));
+        see(host, all, statuses, -1);
       }
       for (String asking : with("h", all)) {
         with("s", all).forEach(node -> confirm(asking, node, -1));
@@ -203,7 +209,9 @@ class ExhaustiveEmbeddedSafetyTest {
 
     private void confirm(String asking, String node, int second) {
       RemovalMargin from = margins.get(asking);
-      margins.get(node).confirmed(asking, from.terms(), from.voters(), seconds(second));
+      margins
+          .get(node)
+          .confirmed(asking, from.terms(), from.voters(), from.leaving(), seconds(second));
       from.heard(node, margins.get(node).terms(), seconds(second));
     }
 

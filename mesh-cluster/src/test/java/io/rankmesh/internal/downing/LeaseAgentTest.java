@@ -191,7 +191,7 @@ class LeaseAgentTest {
   }
 
   private static Confirm confirm(String node, String recipient, long askedNs) {
-    return new Confirm(node, recipient, askedNs, true, TERMS, Count.NONE);
+    return new Confirm(node, recipient, askedNs, true, TERMS, Count.NONE, List.of());
   }
 
   /** Sends a request in the name of the node's own agent, and returns the effect of the reply. */

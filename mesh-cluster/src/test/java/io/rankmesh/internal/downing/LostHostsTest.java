@@ -112,7 +112,9 @@ class LostHostsTest {
     ActorSystem<Void> crashed = withoutLeases("", BOTH);
     TestProbe<Command> replies = replaceAgent(crashed);
     awaitVoters(control);
-    send(control, new Confirm(name(crashed), name(control), 0, true, NO_TERMS, new Count(2, 2)));
+    send(
+        control,
+        new Confirm(name(crashed), name(control), 0, true, NO_TERMS, new Count(2, 2), List.of()));
     until(replies, Confirmed.class::isInstance);
     TestProbe<MembershipEvent> events = subscribe(control);
     long startNs = System.nanoTime();
@@ -235,7 +237,8 @@ class LostHostsTest {
     ActorSystem<Void> host = start(NO_LEADER, MeshRoles.HOST);
     TestProbe<Command> replies = replaceAgent(host);
     Leases leases = Leases.get(control);
-    Confirm request = new Confirm(name(host), name(control), 0, true, NO_TERMS, Count.NONE);
+    Confirm request =
+        new Confirm(name(host), name(control), 0, true, NO_TERMS, Count.NONE, List.of());
     Waiting.until("the join", () -> leases.state().members().size() == 2);
     send(control, request);
     until(replies, Confirmed.class::isInstance);
@@ -243,7 +246,9 @@ class LostHostsTest {
     Cluster.get(control).down(nodes.get(index).address());
     Waiting.until("the downing", () -> leases.state().members().size() == 1);
     send(control, request);
-    send(control, new Confirm(name(host), "a predecessor", 0, true, NO_TERMS, Count.NONE));
+    send(
+        control,
+        new Confirm(name(host), "a predecessor", 0, true, NO_TERMS, Count.NONE, List.of()));
 
     assertThat(until(replies, LeaseAgent.Exited.class::isInstance))
         .noneMatch(Confirmed.class::isInstance);

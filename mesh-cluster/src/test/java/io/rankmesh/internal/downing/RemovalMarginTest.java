@@ -8,8 +8,11 @@ import io.rankmesh.internal.downing.RemovalMargin.Report;
 import io.rankmesh.internal.downing.RemovalMargin.Terms;
 import io.rankmesh.internal.downing.ReplacementWait.Cause;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The node sh1 waits for sh3. {@link ExhaustiveEmbeddedSafetyTest} checks all other clusters. */
 class RemovalMarginTest {
@@ -68,12 +71,24 @@ class RemovalMarginTest {
     assertWait(48, 0, Cause.CONFIRMED_LEASE);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"sh1 sh2", "sh1 sh2 -sh4"})
+  void aNodeThatTheHostHasSeenLeavingNeedNotReport(String remaining) {
+    see("sh1 sh2 sh3 -sh4", 0);
+    margin.confirmed("sh3", OWN, new Count(3, 3), margin.leaving(), 0);
+    see(remaining, 25);
+    margin.removed("sh3", seconds(25));
+    margin.reported("sh2", new Report("sh3", Duration.ZERO, OWN), seconds(25));
+
+    assertWait(48, 0, Cause.CONFIRMED_LEASE);
+  }
+
   @Test
   @DisplayName(
       "SY-3: voters that have left since the host sent its request may have renewed its lease")
   void aLateRequest() {
     see("sh1 sh2 sh3", 0);
-    margin.confirmed("sh3", OWN, new Count(5, 5), 0);
+    margin.confirmed("sh3", OWN, new Count(5, 5), List.of(), 0);
     see("sh1", 25);
 
     assertWait(25, 68, Cause.MARGIN);
@@ -83,7 +98,7 @@ class RemovalMarginTest {
   @DisplayName("SY-3: a node that was not up yet may not know all voters of a host")
   void aJoiningNode() {
     see("+sh1 sh2 sh3", 0);
-    margin.confirmed("sh3", OWN, new Count(2, 2), 0);
+    margin.confirmed("sh3", OWN, new Count(2, 2), List.of(), 0);
     assertThat(margin.voters()).isEqualTo(Count.NONE);
     see("sh1 sh2", 25);
     margin.reported("sh2", new Report("sh3", Duration.ZERO, OWN), seconds(25));
@@ -171,7 +186,7 @@ class RemovalMarginTest {
   /** Confirms sh3 at 0 s, and sees it removed at 25 s. */
   private void loseTheThirdNode(Terms terms) {
     see("sh1 sh2 sh3", 0);
-    margin.confirmed("sh3", terms, new Count(3, 3), 0);
+    margin.confirmed("sh3", terms, new Count(3, 3), List.of(), 0);
     see("sh1 sh2", 25);
     margin.removed("sh3", seconds(25));
   }

@@ -65,6 +65,8 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @param services the state of each service that the host has declared
    * @param awaitsDownedHosts whether hosts that were downed before this mesh first polled the
    *     sender may still run ranks. A new mesh has no record of them.
+   * @param isStopped whether the host has been shut down, and only still reports its blocked
+   *     members
    * @hidden
    */
   @InternalApi
@@ -73,7 +75,8 @@ public sealed interface HostMessage extends ProtocolMessage {
       List<ProcIncarnations> procs,
       Optional<String> fault,
       Map<WorldId, ServiceReport> services,
-      boolean awaitsDownedHosts)
+      boolean awaitsDownedHosts,
+      boolean isStopped)
       implements ProtocolMessage {}
 
   /**

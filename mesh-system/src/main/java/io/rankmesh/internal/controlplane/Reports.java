@@ -261,7 +261,8 @@ public final class Reports {
 
   /**
    * Passes a host's announcement to the core, and polls that host less often from now on. Ignores
-   * the announcement of a node that was removed in the meantime.
+   * the announcement of a node that was removed in the meantime. A host that has been shut down
+   * gets no ranks, but its blocked members keep their services from starting.
    */
   public void onHost(HostMessage.Announcement announcement) {
     HostNode host = announcement.host();
@@ -269,8 +270,10 @@ public final class Reports {
     if (poll != null) {
       timers.startTimerWithFixedDelay(
           host.clusterNode(), poll, setup.settings().hostReportInterval());
-      worlds.hosts().reported(host, announcement.procs(), setup.now());
-      worlds.hosts().hasFault(host, announcement.fault());
+      if (!announcement.isStopped()) {
+        worlds.hosts().reported(host, announcement.procs(), setup.now());
+        worlds.hosts().hasFault(host, announcement.fault());
+      }
       worlds.services().announced(announcement);
     }
   }

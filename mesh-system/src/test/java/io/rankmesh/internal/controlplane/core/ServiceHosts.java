@@ -74,7 +74,7 @@ final class ServiceHosts {
           core.services()
               .announced(
                   new HostMessage.Announcement(
-                      host, procs, Optional.empty(), reported.get(node), awaitsDownedHosts));
+                      host, procs, Optional.empty(), reported.get(node), awaitsDownedHosts, false));
         });
   }
 

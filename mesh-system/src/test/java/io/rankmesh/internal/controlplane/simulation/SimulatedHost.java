@@ -82,7 +82,8 @@ final class SimulatedHost {
       List<ProcIncarnations> procs =
           ProcIncarnations.of(mayBeRunning().map(child -> child.start).toList());
       var announcement =
-          new HostMessage.Announcement(id, procs, Optional.empty(), services.report(), false);
+          new HostMessage.Announcement(
+              id, procs, Optional.empty(), services.report(), false, false);
       lastPoll = Optional.of(plane);
       if (mesh.hasServices()) {
         mesh.checker.switches.noteAvailable(this);
