@@ -261,7 +261,7 @@ class RollingUpdateTest {
   private void leave(ActorSystem<Void> node) {
     CoordinatedShutdown.get(node).runAll(CoordinatedShutdown.jvmExitReason());
     get(node.getWhenTerminated());
-    nodes.remove(node);
+    nodes.removeIf(other -> other.address().equals(node.address()));
   }
 
   private ActorMesh<Put> service(ActorSystem<Void> node) {

@@ -202,7 +202,9 @@ class JobsOnConnectionsTest {
   @DisplayName("CO-13: a reset while a result is fetched costs nothing")
   void fetchesAResultAgain() {
     get(onTwoRanks().execute(RankContext::barrier)); // keeps the ports open
-    ActorSystem<?> node = NODES.get(NODES.get(0).equals(world.system()) ? 1 : 0);
+    // Compare addresses, because ActorSystems with the same name are equal.
+    ActorSystem<?> node =
+        NODES.get(NODES.get(0).address().equals(world.system().address()) ? 1 : 0);
     Connections rank = Connections.get(node);
     AtomicInteger requests = new AtomicInteger();
     byte[] reference = LargeValues.offer(node, new byte[LARGE]);
