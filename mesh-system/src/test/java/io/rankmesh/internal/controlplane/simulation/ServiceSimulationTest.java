@@ -19,10 +19,13 @@ class ServiceSimulationTest {
   }
 
   /**
-   * A change of the model changes the history of a seed, so each fault also has a test of its own.
+   * These seeds have shown the leave of a node that was gone, a stop that had waited for the store,
+   * a service that started beside its stuck member, and errors of the model. A change of the model
+   * changes their histories, so each fault also has a test of its own.
    */
   @ParameterizedTest
-  @ValueSource(longs = {91_700_254})
+  @ValueSource(
+      longs = {91_700_254, 5152, 5285, 5290, 5388, 129, 114, 47, 1271, 1474, 1526, 1610, 1736})
   void aSeedThatHasOnceFailedPasses(long seed) {
     Seeds.run(LongStream.of(seed), ServiceSimulation::new);
   }

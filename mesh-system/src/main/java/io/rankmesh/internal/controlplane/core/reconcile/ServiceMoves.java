@@ -1,5 +1,7 @@
 package io.rankmesh.internal.controlplane.core.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldCause.MoveDelayed.Reason;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -258,46 +260,59 @@ public final class ServiceMoves {
     int limit = Math.max(MIN_SWITCHES, ranks / RANKS_PER_SWITCH);
     int before = switching.size();
     Map<ProcId, HostNode> admitted = new HashMap<>(switching);
-    for (WorldState world : services) {
-      Set<Integer> due = new HashSet<>();
-      List<ProcSlot> confirmed = new ArrayList<>();
-      for (ProcSlot slot : world.ranks().get(world.queue().readyToStop().toSet())) {
-        if (world.members().awaitedPreparation(slot).isPresent()) {
-          continue;
-        }
-        HostNode next = world.hosts().next(slot.rank()).orElseThrow();
-        boolean canWait = world.goal().isMoving(slot.rank()) && !isUrgent(world, slot);
-        Optional<Delay> delay = stopDelay(world, slot, due);
-        if (delay.isEmpty() && canWait) {
-          delay = paceDelay(world, next, admitted, limit);
-        }
-        if (delay.isEmpty()) {
-          delay = confirmationDelay(world, slot, next, due, now);
-          due.add(slot.rank());
-          if (canWait) {
-            admitted.put(slot.proc(), next);
-          }
-        }
-        if (delay.isPresent()) {
-          delays.put(slot.proc(), delay.get());
-        } else {
-          confirmed.add(slot);
-          if (canWait) {
-            switching.put(slot.proc(), next);
-          }
-        }
-      }
-      launcher.stopImmediately(world, confirmed);
-      world.ranks().get(world.queue().needHost().toSet()).stream()
-          .filter(slot -> slot.state().isActive())
-          .forEach(slot -> delays.put(slot.proc(), new Delay(Reason.NO_HOST)));
-    }
+    services.forEach(world -> beginSwitches(world, admitted, limit, delays, now));
     confirmations.endRound();
     if (switching.size() > before) {
       state.emit(
           new Effect.StartDeadline(
               new Deadline.Switches(WorldId.SYSTEM), state.limits().changeTimeout()));
     }
+  }
+
+  private void beginSwitches(
+      WorldState world,
+      Map<ProcId, HostNode> admitted,
+      int limit,
+      Map<ProcId, Delay> delays,
+      Instant now) {
+    Set<Integer> due = new HashSet<>();
+    List<ProcSlot> confirmed = new ArrayList<>();
+    for (ProcSlot slot : prepared(world)) {
+      HostNode next = world.hosts().next(slot.rank()).orElseThrow();
+      Optional<Delay> delay =
+          stopDelay(world, slot, due)
+              .or(
+                  () ->
+                      isPaced(world, slot)
+                          ? paceDelay(world, next, admitted, limit)
+                          : Optional.empty());
+      if (delay.isEmpty()) {
+        due.add(slot.rank());
+        if (isPaced(world, slot)) {
+          admitted.put(slot.proc(), next);
+        }
+        delay = confirmationDelay(world, slot, next, due, now);
+      }
+      delay.ifPresentOrElse(why -> delays.put(slot.proc(), why), () -> confirmed.add(slot));
+    }
+    confirmed.stream()
+        .filter(slot -> isPaced(world, slot))
+        .forEach(slot -> switching.put(slot.proc(), requireNonNull(admitted.get(slot.proc()))));
+    launcher.stopImmediately(world, confirmed);
+    world.ranks().get(world.queue().needHost().toSet()).stream()
+        .filter(slot -> slot.state().isActive())
+        .forEach(slot -> delays.put(slot.proc(), new Delay(Reason.NO_HOST)));
+  }
+
+  /** Returns the members that should stop, and whose next host needs no more time to prepare. */
+  private static List<ProcSlot> prepared(WorldState world) {
+    return world.ranks().get(world.queue().readyToStop().toSet()).stream()
+        .filter(slot -> world.members().awaitedPreparation(slot).isEmpty())
+        .toList();
+  }
+
+  private boolean isPaced(WorldState world, ProcSlot slot) {
+    return world.goal().isMoving(slot.rank()) && !isUrgent(world, slot);
   }
 
   /**
