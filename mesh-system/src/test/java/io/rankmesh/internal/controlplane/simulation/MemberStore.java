@@ -41,7 +41,7 @@ final class MemberStore implements Store {
 
   @Override
   public void save(Node node, Epoch by, List<WorldRecord> records, Consumer<Boolean> then) {
-    if (isNewest(by)) {
+    if (node.isAlive() && isNewest(by)) {
       unacknowledged = records;
     }
     mesh.steps.next();

@@ -25,7 +25,23 @@ class ServiceSimulationTest {
    */
   @ParameterizedTest
   @ValueSource(
-      longs = {91_700_254, 5152, 5285, 5290, 5388, 129, 114, 47, 1271, 1474, 1526, 1610, 1736})
+      longs = {
+        91_700_254,
+        5152,
+        5285,
+        5290,
+        5388,
+        129,
+        114,
+        47,
+        1271,
+        1474,
+        1526,
+        1610,
+        1736,
+        338,
+        810_008_390
+      })
   void aSeedThatHasOnceFailedPasses(long seed) {
     Seeds.run(LongStream.of(seed), ServiceSimulation::new);
   }
