@@ -126,7 +126,7 @@ public final class Links implements Extension {
         .addTask(
             CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "mesh-links", this::onShutdown);
     this.lifetime = Lifetime.get(system);
-    system.systemActorOf(untilTermination(), "mesh-links-end", PROPS);
+    system.systemActorOf(untilTermination(), "mesh-end-of-links", PROPS);
     Adapter.toClassic(system).registerOnTermination(undelivered::endInterval);
     Adapter.toClassic(system).registerOnTermination(SharedPool::onSystemTerminated);
   }
