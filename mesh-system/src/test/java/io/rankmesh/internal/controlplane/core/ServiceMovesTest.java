@@ -105,6 +105,16 @@ class ServiceMovesTest {
   }
 
   @Test
+  void theStopOfAServiceCancelsItsPreparations() {
+    beginMoves();
+
+    scene.stop(TRAIN);
+    hosts.obey();
+
+    assertThat(hosts.preparing("b", TRAIN)).isEqualTo(RankSet.none());
+  }
+
+  @Test
   void aPreparationOutlivesItsControlPlane() {
     beginMoves();
 
@@ -274,6 +284,26 @@ class ServiceMovesTest {
 
     assertThat(hosts.layout()).isEqualTo("baaaaa");
     assertThat(hosts.isReady("b", TRAIN)).isFalse();
+  }
+
+  @Test
+  void aRebalanceTakesNoRankFromANewHostBeforeItIsReady() {
+    hosts.hasPreparation = true;
+    services = Map.of(TRAIN, Shape.of(1), Scene.EVAL, Shape.of(1));
+    join("1", "a", "b");
+    scene.effectsOf(core -> core.services().moves().postpone());
+    join("1", "c");
+    hosts.isSettling = true;
+    services.keySet().forEach(service -> scene.moveTo("c", service.proc(0)));
+    hosts.obey();
+
+    scene.effectsOf(core -> core.services().moves().resume());
+    hosts.obey();
+    assertThat(ranksOn("c")).isEqualTo(2);
+
+    hosts.isSettling = false;
+    hosts.obey();
+    assertThat(ranksOn("c")).isEqualTo(1);
   }
 
   @Test

@@ -35,6 +35,9 @@ final class ServiceSimulation implements Seeds.History {
   private final EventChecker subscriber;
   private int hostCount;
 
+  /** When the last host of an update is replaced. */
+  private long updatesEnd;
+
   ServiceSimulation(long seed) {
     int controlPlaneNodes = List.of(Mesh.EMBEDDED, 1, Mesh.EMBEDDED, 3).get(Math.floorMod(seed, 4));
     this.mesh = new Mesh(seed, controlPlaneNodes);
@@ -84,7 +87,7 @@ final class ServiceSimulation implements Seeds.History {
     sometimes(3, this::interruptAMove);
     clock.runUntil(application.healsAt);
     faults.end();
-    clock.runUntil(Math.max(clock.now(), faults.outageEnd()));
+    clock.runUntil(Math.max(updatesEnd, faults.outageEnd()));
     do {
       check(clock.now() < application.healsAt + SETTLING_MOST, "it does not settle");
       clock.runUntil(clock.now() + QUIET / 4);
@@ -123,6 +126,7 @@ final class ServiceSimulation implements Seeds.History {
     long at = 0;
     for (SimulatedHost host : hosts()) {
       clock.in(at, () -> replace(host, isInPlace));
+      updatesEnd = Math.max(updatesEnd, clock.now() + at);
       at += clock.between(1_000, 40_000);
     }
   }

@@ -20,8 +20,9 @@ class ServiceSimulationTest {
 
   /**
    * These seeds have shown the leave of a node that was gone, a stop that had waited for the store,
-   * a service that started beside its stuck member, and errors of the model. A change of the model
-   * changes their histories, so each fault also has a test of its own.
+   * a service that started beside its stuck member, a value that outlived its stopped service, a
+   * trial that a rebalance kept undoing, and errors of the model. A change of the model changes
+   * their histories, so each fault also has a test of its own.
    */
   @ParameterizedTest
   @ValueSource(
@@ -40,7 +41,11 @@ class ServiceSimulationTest {
         1610,
         1736,
         338,
-        810_008_390
+        810_008_390,
+        920_007_075,
+        920_007_964,
+        920_008_946,
+        920_009_312
       })
   void aSeedThatHasOnceFailedPasses(long seed) {
     Seeds.run(LongStream.of(seed), ServiceSimulation::new);

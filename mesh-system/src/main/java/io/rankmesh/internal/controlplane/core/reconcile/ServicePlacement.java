@@ -309,11 +309,15 @@ final class ServicePlacement {
   /**
    * Evens out the hosts' total numbers of ranks over all services. Each step swaps the numbers of
    * this service's ranks on two hosts, so it never undoes {@link #spread}. Each step also narrows
-   * the gap between the totals of the two hosts, so the balancing terminates.
+   * the gap between the totals of the two hosts, so the balancing terminates. A new host keeps its
+   * ranks until they have settled, or it would never become ready, and be tried again and again.
    */
   Map<Integer, HostNode> level() {
     List<HostNode> peers = peers();
     for (HostNode from : peers) {
+      if (members.on(from, report -> !report.isReady() && report.isSettling())) {
+        continue;
+      }
       peers.stream()
           .filter(
               to -> {

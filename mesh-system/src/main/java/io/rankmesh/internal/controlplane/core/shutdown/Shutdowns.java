@@ -132,6 +132,7 @@ public final class Shutdowns {
 
   private void stop(WorldState world, Ending ending) {
     world.unpublished().status(); // the last update before its end says that it is stopping
+    state.wake(world); // the hosts of a service must discard what they have prepared for it
     WorldShutdown shutdown = begin(world.id(), ending, false);
     shutdown.before(snapshots.apply(world));
     stopProcs(world, shutdown);
