@@ -60,6 +60,7 @@ public final class Sender {
   private long epoch;
   private State state = State.IDLE;
   private @Nullable FailureCause down;
+  private @Nullable FailureCause termination; // why this node terminates; no ack revokes it
   private SendBuffer buffer;
   private boolean isAcknowledged; // whether an ack has arrived in this epoch
   private boolean mayHaveEchoed; // whether a frame of this epoch may have carried an echo
@@ -97,6 +98,10 @@ public final class Sender {
   public void post(Outgoing message, long now) {
     outcomes.posted++;
     if (!message.target().isForReplies()) {
+      if (termination != null) {
+        outcomes.returnToSender(message, termination);
+        return;
+      }
       probedUntil =
           down instanceof ProcLost ? probes.next(now) + limits.echoTtl() : now + PROBED_FOR;
       if (down != null) {
@@ -300,8 +305,12 @@ public final class Sender {
     }
   }
 
-  /** Returns all messages to their senders, and sends a FIN, because this node is terminating. */
+  /**
+   * Returns all messages to their senders, and sends a FIN, because this node is terminating. Later
+   * messages are returned as well, except for replies.
+   */
   public void terminate(FailureCause why, long now) {
+    termination = why;
     close(State.CLOSED, why, why, message -> false, now);
     finTo = peer;
     probedUntil = now;

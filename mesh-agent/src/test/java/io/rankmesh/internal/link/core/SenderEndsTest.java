@@ -345,6 +345,26 @@ class SenderEndsTest {
   }
 
   @Test
+  @DisplayName(
+      "RT-5: the link of a terminating node stays closed, although the peer still responds")
+  void staysClosedAfterTermination() {
+    NodeRemoved why = new NodeRemoved("here");
+    link.box(1);
+    link.sender.terminate(why, link.now);
+
+    link.post(1, 1);
+    for (int round = 0; round < 100; round++) {
+      link.roundTrip(); // long enough for a probe and its ack
+    }
+    link.post(2, 1);
+    link.sender.onKnown(TestLink.RECEIVER);
+    link.post(3, 1);
+
+    assertThat(link.returned)
+        .containsExactly(new Returned(1, why), new Returned(2, why), new Returned(3, why));
+  }
+
+  @Test
   @DisplayName("RT-5: messages are returned in the order of posting")
   void returnsInTheOrderOfPosting() {
     for (int i = 1; i <= 6; i++) {
