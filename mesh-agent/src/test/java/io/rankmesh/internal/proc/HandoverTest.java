@@ -111,6 +111,7 @@ class HandoverTest {
     proc.join();
     sender.hears(proc);
     PortId member = proc.actor(world.name()).inbox();
+    Waiting.until("the inbox", () -> shared.links.local(proc.id).find(member).isPresent());
     client.send(member, 0);
     heard.expectMessage(0);
     client.send(member, 1);
