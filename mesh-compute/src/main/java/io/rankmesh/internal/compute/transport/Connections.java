@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -210,7 +211,7 @@ public final class Connections implements Extension {
 
   /** Closes all inbound and outbound connections, but not the port. */
   void disconnect() {
-    wires.forEach(Wire::close);
+    List.copyOf(wires).forEach(Wire::close); // a peer may reconnect before the last one is closed
   }
 
   /** Returns the receiver with this id, if it is on this node. */
