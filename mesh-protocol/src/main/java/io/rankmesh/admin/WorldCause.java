@@ -147,9 +147,9 @@ public sealed interface WorldCause {
       NODE_JOINED("a node has just joined, and more may follow (mesh.system.rebalance-delay)"),
       /** The node is shutting down, and may be running the control plane. */
       NODE_LEAVING("node %s is leaving the cluster"),
-      /** The node runs the ranks, and can't be told to stop them. */
+      /** The current host of the ranks is unreachable, so it would not receive their stop. */
       HOST_UNREACHABLE("the old host %s does not respond"),
-      /** The node is their new host, and has yet to show that its members start. */
+      /** The new host of the ranks has yet to show that its members start. */
       HOST_ON_TRIAL("the first member on the new host %s has not served for long enough"),
       /** The limit on the ranks that are down at the same time is reached. */
       OTHER_SWITCHES("other ranks are moving, and do not serve yet"),

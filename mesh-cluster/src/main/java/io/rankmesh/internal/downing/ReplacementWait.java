@@ -9,7 +9,7 @@ import java.time.Duration;
  */
 public record ReplacementWait(Duration left, Cause cause) {
 
-  /** Why the procs may still run. */
+  /** Why the procs of a removed host may still be running. */
   public enum Cause {
     MARGIN("the split brain resolver may not have stopped the host yet"),
     CONFIRMED_LEASE("the host may be paused, and its last lease has not expired yet"),

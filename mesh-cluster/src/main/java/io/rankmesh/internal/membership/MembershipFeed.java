@@ -66,7 +66,7 @@ final class MembershipFeed {
   /** Hosts that are down or removed, and may still be running ranks. */
   private final Map<ClusterNode, ProcessProbe> lost = new HashMap<>();
 
-  /** Those of them that are removed and may still run local procs, with the latest cause. */
+  /** The removed hosts whose local procs may still be running, each with the latest cause. */
   private final Map<ClusterNode, ReplacementWait.Cause> withLocalProcs = new HashMap<>();
 
   sealed interface Command {}
@@ -212,7 +212,7 @@ final class MembershipFeed {
     return lose(host, Optional.of(settings.afterLoss(isRemoved).plus(margin)));
   }
 
-  /** Ends the wait for a host, unless it or another node had longer settings than this one. */
+  /** Ends the wait for a removed host, or extends it if its procs may still be running. */
   private Behavior<Command> onExpired(ClusterNode host) {
     Duration left = leases.timeOfProcs(host);
     return left.isZero() ? stopped(host::equals) : lose(host, Optional.of(left));

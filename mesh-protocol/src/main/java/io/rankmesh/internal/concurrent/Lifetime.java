@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>The termination has two stages. While the ActorSystem {@linkplain #isEnding is ending}, the
  * mesh stops this node's ranks and closes its links. An operation can still succeed, but if it
  * fails, the termination is reported instead of the effect that the operation has noticed. When the
- * ActorSystem {@linkplain #isOver is over}, each open or new operation fails.
+ * ActorSystem {@linkplain #isOver is over}, all pending and new operations fail.
  */
 @SuppressWarnings("UndefinedEquals") // futures are compared by identity
 public final class Lifetime implements Extension {
