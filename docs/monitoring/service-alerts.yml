@@ -41,16 +41,26 @@ groups:
           description: >-
             Its spans show whether requests wait in its mailbox, or take long to handle. If all ranks of one node are slow, check that node.
 
-      - alert: MeshServiceMemberDown
+      - alert: MeshServiceShardDown
         # A node that has not joined yet misses all members, so all nodes must agree.
-        expr: min by (world, rank) (sum without (state) (mesh_service_members{state=~"FAILING|MISSING"})) > 0
+        expr: min by (world) (mesh_service_shards{health="DOWN"}) > 0
         for: 3m
         labels:
           severity: critical
         annotations:
-          summary: Rank {{ $labels.rank }} of service {{ $labels.world }} has had no working member for 3 minutes.
+          summary: Service {{ $labels.world }} has had shards without any serving replica for 3 minutes.
           description: >-
-            The logs of the nodes say why it can't start, or which lost node it waits for.
+            `mesh world show` says whether they are loading, can't start, lack room or wait for a lost node.
+
+      - alert: MeshServiceUnderReplicated
+        expr: min by (world) (sum without (health) (mesh_service_shards{health!="COMPLETE"})) > 0 unless min by (world) (mesh_service_shards{health="DOWN"}) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Service {{ $labels.world }} has run {{ $value }} shards with fewer replicas than declared for 10 minutes.
+          description: >-
+            Reads are still answered, but another crash may take a shard down. `mesh world show` says what the missing replicas wait for.
 
       - alert: MeshServiceMemberRestartsOften
         expr: sum by (world, rank) (increase(mesh_service_restarts_total[15m])) > 5

@@ -15,8 +15,13 @@ spec:
     spec:
       # 5 s for preStop, 60 s for the leave timeout in Replica.service, and 45 s for Akka's shutdown.
       terminationGracePeriodSeconds: 110
-      # The mesh keeps the replicas of a shard in different pods. This keeps the pods on different machines.
+      # The mesh keeps the replicas of a shard in different pods and zones. This spreads the pods over zones and machines.
       topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: search}
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
           whenUnsatisfiable: ScheduleAnyway
@@ -30,6 +35,9 @@ spec:
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            # Kubernetes 1.35 copies this label from the pod's node. Without the label, the pod has no zone.
+            - name: ZONE
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
             - name: DATABASE_URL
               value: jdbc:h2:tcp://search-database:9092/search;NETWORK_TIMEOUT=30000
             - name: DATABASE_PASSWORD
@@ -53,7 +61,7 @@ spec:
           # The Service sends requests for a moment after a pod begins to terminate.
           lifecycle:
             preStop: {sleep: {seconds: 5}}
-          # A single pod must have room for all six replicas.
+          # The heap is 70 % of this. After the loss of a pod, it must hold a replica of each of the three shards.
           resources:
             requests: {cpu: 250m, memory: 1Gi}
             limits: {memory: 1Gi}

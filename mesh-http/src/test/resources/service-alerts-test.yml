@@ -3,7 +3,6 @@ rule_files: [../../../../docs/monitoring/service-alerts.yml]
 evaluation_interval: 1m
 tests:
   # Rank 1 is slow, rank 2 throws, rank 3 is missing, and rank 4 gets no requests.
-  # Node b has not joined, and so misses rank 0 too.
   - interval: 1m
     input_series:
       - {series: 'mesh_service_asks_seconds_count{instance="a",world="index",outcome="SUCCESS"}', values: '0+90x20'}
@@ -17,10 +16,7 @@ tests:
       - {series: 'mesh_service_replies_seconds_sum{instance="a",world="index",rank="2"}', values: '0+3x20'}
       - {series: 'mesh_service_failures_total{instance="a",world="index",rank="2",cause="EXCEPTION"}', values: '0+50x20'}
       - {series: 'mesh_service_restarts_total{instance="b",world="index",rank="2"}', values: '0+50x20'}
-      - {series: 'mesh_service_members{instance="a",world="index",rank="0",state="MISSING"}', values: '0x20'}
-      - {series: 'mesh_service_members{instance="b",world="index",rank="0",state="MISSING"}', values: '1x20'}
-      - {series: 'mesh_service_members{instance="a",world="index",rank="3",state="MISSING"}', values: '1x20'}
-      - {series: 'mesh_service_members{instance="b",world="index",rank="3",state="MISSING"}', values: '1x20'}
+      - {series: 'mesh_service_shards{instance="a",world="index",health="DOWN"}', values: '1x20'}
       - {series: 'mesh_service_messages_expired_total{instance="a",world="index",rank="3"}', values: '0+10x20'}
       - {series: 'mesh_service_replies_seconds_count{instance="a",world="index",rank="4"}', values: '0x20'}
       - {series: 'mesh_service_replies_seconds_sum{instance="a",world="index",rank="4"}', values: '0x20'}
@@ -32,8 +28,21 @@ tests:
           - {labels: '{alertname="MeshServiceRankSlow", rank="1"}', value: 1}
           - {labels: '{alertname="MeshServiceRankFails", rank="2"}', value: 1}
           - {labels: '{alertname="MeshServiceMemberRestartsOften", rank="2"}', value: 1}
-          - {labels: '{alertname="MeshServiceMemberDown", rank="3"}', value: 1}
+          - {labels: '{alertname="MeshServiceShardDown"}', value: 1}
           - {labels: '{alertname="MeshServiceMessagesExpire", rank="3"}', value: 1}
+
+  - name: a replica is missing, and node b, which has not joined, misses all
+    interval: 1m
+    input_series:
+      - {series: 'mesh_service_shards{instance="a",world="index",health="COMPLETE"}', values: '2x20'}
+      - {series: 'mesh_service_shards{instance="a",world="index",health="UNDER_REPLICATED"}', values: '1x20'}
+      - {series: 'mesh_service_shards{instance="a",world="index",health="DOWN"}', values: '0x20'}
+      - {series: 'mesh_service_shards{instance="b",world="index",health="UNDER_REPLICATED"}', values: '0x20'}
+      - {series: 'mesh_service_shards{instance="b",world="index",health="DOWN"}', values: '3x20'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples: [{labels: '{alertname="MeshServiceUnderReplicated"}', value: 1}]
 
   - name: one of only two ranks is slow
     interval: 1m

@@ -270,7 +270,7 @@ class OwnTerminationTest {
     return mesh.service(
         ServiceSpec.of(
                 "echo",
-                "replica=2",
+                "shard=2,replica=1",
                 Echo.Command.class,
                 spawn -> Echo.create(spawn, new Echo.Params(-1)))
             .withReplicas("replica"));

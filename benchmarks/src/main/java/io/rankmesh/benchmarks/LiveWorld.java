@@ -32,7 +32,7 @@ import java.util.Set;
  */
 final class LiveWorld {
   private static final Instant NOW = Instant.parse("2026-11-21T12:00:00Z");
-  private static final Limits LIMITS =
+  static final Limits LIMITS =
       new Limits(
           Duration.ofSeconds(6),
           Duration.ofMinutes(2),

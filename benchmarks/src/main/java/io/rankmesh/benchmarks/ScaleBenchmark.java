@@ -3,12 +3,22 @@ package io.rankmesh.benchmarks;
 import io.rankmesh.internal.protocol.HostNode;
 import java.lang.ref.Reference;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Random;
 
 /** Measures the decisions of the control plane's core, without actors, network or storage. */
 final class ScaleBenchmark {
   /** The serial collector leaves some garbage, except in every fourth full collection. */
   private static final int COLLECTIONS = 4;
+
+  private static final int RANKS_PER_HOST = 20;
+
+  /**
+   * The sizes of a service: enough to survive the losses, and at most what a declaration allows.
+   */
+  private static final int MIN_RANKS = 240;
+
+  private static final int MAX_RANKS = 10_000;
 
   private ScaleBenchmark() {}
 
@@ -36,6 +46,20 @@ final class ScaleBenchmark {
       Reference.reachabilityFence(world);
       Reference.reachabilityFence(first);
     }
+    planning(results, Math.min(Math.max(procs, MIN_RANKS), MAX_RANKS));
+  }
+
+  /** Measures whole rounds of planning for a service, with 20 ranks on each host. */
+  private static void planning(Results results, int ranks) throws Exception {
+    List<HostNode> hosts = new Fleet(ranks / RANKS_PER_HOST * Fleet.PROCS_PER_HOST).hosts();
+    String size = "%s ranks on %s hosts".formatted(ranks, hosts.size());
+    results.measure("plan " + size, 2, 5, () -> new PlannedService(hosts, ranks / 2).planAll());
+    PlannedService service = new PlannedService(hosts, ranks / 2);
+    service.planAll();
+    Iterator<HostNode> lost = hosts.iterator();
+    int losses = Math.min(10, hosts.size() / 12);
+    results.measure(
+        "plan after a host's loss", losses, losses, () -> service.planLossOf(lost.next()));
   }
 
   /** Returns the heap that the core retains for a world, including its names and addresses. */

@@ -273,7 +273,8 @@ public final class HostAgent {
         .onMessage(Received.class, then(received -> onReceived(received.message())))
         .onMessage(HostAgentCommand.Declare.class, then(this::onDeclare))
         .onMessage(
-            HostAgentCommand.PreparationEnded.class, then(children.services()::onPreparationEnded))
+            HostAgentCommand.PreparationChanged.class,
+            then(children.services()::onPreparationChanged))
         .onMessage(HostAgentCommand.MemberChanged.class, then(children.services()::onMemberChanged))
         .onMessage(
             HostAgentCommand.ReportServices.class, then(due -> lastPoll.ifPresent(this::announce)))
@@ -508,6 +509,7 @@ public final class HostAgent {
             identity(),
             ProcIncarnations.of(children.mayBeRunning()),
             children.health().poll(),
+            setup.settings().resources(),
             children.reportServices(),
             setup.now().isBefore(downedHostsStopAt),
             isStopped));

@@ -143,6 +143,7 @@ class SuggestedCommandsTest {
         List.of(host),
         List.of(),
         List.of(),
+        List.of(),
         WorldProblems.none(),
         respawns,
         Duration.ZERO,

@@ -10,8 +10,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.rankmesh.actor.FailureCause;
+import io.rankmesh.admin.MemberState;
+import io.rankmesh.admin.ShardHealth;
 import io.rankmesh.internal.telemetry.ObservedService;
-import io.rankmesh.internal.telemetry.ObservedService.MemberState;
 import io.rankmesh.internal.telemetry.ServiceObserver;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,9 +81,17 @@ final class ServiceMeters implements ServiceObserver {
     }
     hedges = counter("hedges", "Requests of this node's reads to a further replica.", tags);
     moves = counter("moves", "Ranks that have started on another node than before.", tags);
-    ranksPerRange = (service.size() + MAX_RANGES - 1) / MAX_RANGES;
-    for (int first = 0; first < service.size(); first += ranksPerRange) {
-      ranges.add(new Range(first, Math.min(first + ranksPerRange, service.size()) - 1, tags));
+    for (ShardHealth health : ShardHealth.values()) {
+      keep(
+          Gauge.builder("mesh.service.shards", () -> service.countShards(health))
+              .description("Shards by how many of their replicas serve, as this node knows it.")
+              .tags(tags.and("health", health.name()))
+              .register(registry));
+    }
+    int size = service.size();
+    ranksPerRange = (size + MAX_RANGES - 1) / MAX_RANGES;
+    for (int first = 0; first < size; first += ranksPerRange) {
+      ranges.add(new Range(first, Math.min(first + ranksPerRange, size) - 1, tags));
     }
   }
 

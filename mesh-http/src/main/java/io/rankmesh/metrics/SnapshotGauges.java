@@ -25,7 +25,8 @@ final class SnapshotGauges {
 
   private static final String OTHERS = "(others)";
   private static final List<String> STATUSES =
-      List.of("AWAITING_CREATION", "LIVE", "UPDATING", "UNHEALTHY", "COMPLETED", "FAILED");
+      List.of(
+          "AWAITING_CREATION", "LIVE", "DEGRADED", "UPDATING", "UNHEALTHY", "COMPLETED", "FAILED");
 
   private final Map<Series, Double> samples = new HashMap<>();
 

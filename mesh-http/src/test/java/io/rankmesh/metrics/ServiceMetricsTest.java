@@ -29,6 +29,7 @@ import io.rankmesh.testkit.TestActorMesh;
 import io.rankmesh.testkit.TestMesh;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -172,6 +173,20 @@ class ServiceMetricsTest {
 
     index.restart(1);
     Waiting.until("the delivery", () -> gauge("messages.waiting") == 0);
+  }
+
+  @Test
+  @DisplayName("AM-12: a shard that lacks a replica is told from one that is down")
+  void countsShardsByTheirHealth() {
+    observe(kit.system());
+    TestActorMesh<Query> index =
+        TestActorMesh.ofProbes(kit, "shard=4,replica=2", "replica", Query.class);
+
+    List.of(0, 1, 2, 5).forEach(index::kill);
+
+    assertThat(gauge("shards", "health", "DOWN")).isEqualTo(1);
+    assertThat(gauge("shards", "health", "UNDER_REPLICATED")).isEqualTo(2);
+    assertThat(gauge("shards", "health", "COMPLETE")).isEqualTo(1);
   }
 
   @Test

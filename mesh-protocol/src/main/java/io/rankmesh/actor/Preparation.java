@@ -19,7 +19,7 @@ import java.time.Duration;
  * Its value may therefore be out of date when the member starts, and may never be used.
  *
  * <p>A value that is {@link AutoCloseable} is closed exactly once: after its last member has
- * terminated, or when its move is cancelled. A node prepares the same rank again only after that.
+ * terminated, or when its move is cancelled. A node prepares the same shard again only after that.
  *
  * @param <P> type of the prepared value
  */
@@ -44,7 +44,7 @@ public final class Preparation<P> {
    * @param load returns the value for a rank. It has a thread of its own, may block for any time,
    *     and is interrupted when its value is no longer needed. An exception cancels the move.
    * @param leaveTimeout how long a node that shuts down keeps serving while other nodes prepare its
-   *     ranks
+   *     ranks. A load that takes longer than this may be overtaken by one on another node.
    * @throws IllegalArgumentException if the timeout is negative or longer than a day
    */
   public static <P> Preparation<P> of(Function<Point, P> load, Duration leaveTimeout) {

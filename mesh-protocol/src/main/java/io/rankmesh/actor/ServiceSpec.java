@@ -28,8 +28,11 @@ import java.util.Optional;
  * @param <M> type of the messages that the members accept
  */
 public final class ServiceSpec<M> {
-  /** The most ranks of a service. A single node must be able to run all of them. */
+  /** The most ranks of a service, so that a round of planning stays short. */
   private static final int MAX_RANKS = 10_000;
+
+  /** The largest size of a rank, so that no sum of sizes overflows. */
+  private static final long MAX_MEMORY = 1L << 48;
 
   /** Long enough to start two replicas one after the other, if they need no preparation. */
   private static final Duration LEAVE_TIMEOUT_OF_REPLICAS = Duration.ofSeconds(10);
@@ -41,6 +44,7 @@ public final class ServiceSpec<M> {
   private final Optional<Preparation<?>> preparation;
   private final Function2<SpawnContext, Optional<?>, Behavior<M>> behavior;
   private final Optional<M> stopMessage;
+  private final long memoryPerRank;
 
   private ServiceSpec(
       WorldId id,
@@ -49,7 +53,8 @@ public final class ServiceSpec<M> {
       Class<M> messages,
       Optional<Preparation<?>> preparation,
       Function2<SpawnContext, Optional<?>, Behavior<M>> behavior,
-      Optional<M> stopMessage) {
+      Optional<M> stopMessage,
+      long memoryPerRank) {
     if (id.isReserved() || id.name().equals(ProcMessage.AGENT_NAME)) {
       throw new IllegalArgumentException(
           "service "
@@ -67,14 +72,14 @@ public final class ServiceSpec<M> {
     this.preparation = preparation;
     this.behavior = behavior;
     this.stopMessage = stopMessage;
+    this.memoryPerRank = memoryPerRank;
   }
 
   /**
    * Describes a service whose members start quickly.
    *
    * @param name the name of the world and of its members, {@code [A-Za-z_][A-Za-z0-9_-]*}
-   * @param shape such as {@code part=6} or {@code host=3,slot=2}. The ranks spread over as many
-   *     nodes as the first dimension has indices, and share the nodes if there are fewer.
+   * @param shape such as {@code part=6}. The ranks spread over all nodes that declare the service.
    * @param behavior creates the behaviour for each start of a member on this node, on the member's
    *     thread. It may block or throw.
    * @throws IllegalArgumentException if the name or shape is invalid
@@ -89,7 +94,8 @@ public final class ServiceSpec<M> {
         messages,
         Optional.empty(),
         (spawn, none) -> behavior.apply(spawn),
-        Optional.empty());
+        Optional.empty(),
+        0);
   }
 
   /**
@@ -117,7 +123,8 @@ public final class ServiceSpec<M> {
         messages,
         Optional.of(preparation),
         (spawn, value) -> behavior.apply(spawn, (P) value.orElseThrow()),
-        Optional.empty());
+        Optional.empty(),
+        0);
   }
 
   /**
@@ -138,7 +145,8 @@ public final class ServiceSpec<M> {
         messages,
         preparation,
         behavior,
-        Optional.of(requireNonNull(message, "message")));
+        Optional.of(requireNonNull(message, "message")),
+        memoryPerRank);
   }
 
   /**
@@ -146,8 +154,8 @@ public final class ServiceSpec<M> {
    * in that dimension form a <em>shard</em>, so {@code shard=3,replica=2} has three shards of two.
    *
    * <ul>
-   *   <li>The ranks spread over all nodes, and the replicas of a shard run on different ones if
-   *       there are enough.
+   *   <li>A node runs at most one replica of each shard, so a cluster with too few nodes runs fewer
+   *       replicas. They are in different zones whenever possible.
    *   <li>A planned move or restart of a shard's last serving replica waits until another one
    *       serves. A node that shuts down waits for that up to its {@link #leaveTimeout}.
    *   <li>{@code ActorMesh.forKey} selects a shard, and {@code Ask.asReplicaRead} asks one replica
@@ -167,7 +175,37 @@ public final class ServiceSpec<M> {
               .formatted(id, shape, dimension, dimension));
     }
     return new ServiceSpec<>(
-        id, shape, Optional.of(dimension), messages, preparation, behavior, stopMessage);
+        id,
+        shape,
+        Optional.of(dimension),
+        messages,
+        preparation,
+        behavior,
+        stopMessage,
+        memoryPerRank);
+  }
+
+  /**
+   * Returns a copy that declares how much memory each rank needs, like the request of a Kubernetes
+   * pod. A node then takes only as many ranks, of all its services, as fit into its {@code
+   * mesh.host.service-memory}, by default 75 % of its heap. A rank counts from the start of its
+   * load until its prepared value is closed. A rank that fits nowhere waits, and requests to it
+   * fail.
+   *
+   * <p>The mesh does not measure or enforce the size, so declare the peak of your largest shard. A
+   * new release may declare another size.
+   *
+   * @param bytes from 1 to 2<sup>48</sup>
+   * @throws IllegalArgumentException if the size is outside that range
+   */
+  public ServiceSpec<M> withMemoryPerRank(long bytes) {
+    if (bytes < 1 || bytes > MAX_MEMORY) {
+      throw new IllegalArgumentException(
+          "service %s: the memory per rank must be 1 to %s bytes, was %s"
+              .formatted(id, MAX_MEMORY, bytes));
+    }
+    return new ServiceSpec<>(
+        id, shape, replicas, messages, preparation, behavior, stopMessage, bytes);
   }
 
   /** Returns the name of the service's world, which is also the name of each member. */
@@ -192,6 +230,11 @@ public final class ServiceSpec<M> {
     return preparation
         .map(Preparation::leaveTimeout)
         .orElse(replicas.isPresent() ? LEAVE_TIMEOUT_OF_REPLICAS : Duration.ZERO);
+  }
+
+  /** Returns the declared memory of a rank, in bytes; 0 if the ranks may fill any node. */
+  public long memoryPerRank() {
+    return memoryPerRank;
   }
 
   public Class<M> messages() {

@@ -3,8 +3,7 @@ package io.rankmesh.actor;
 import static java.util.Objects.requireNonNull;
 
 import akka.annotation.InternalApi;
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
+import io.rankmesh.admin.ServiceStatus;
 import io.rankmesh.topology.ValueMesh;
 import io.rankmesh.topology.ValueMesh.Run;
 import io.rankmesh.topology.ValueOverlay;
@@ -13,9 +12,15 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 
-/** The status of a resource at every rank. */
-public record StatusMesh(@JsonValue ValueMesh<Status> statuses) {
+/**
+ * The status of a resource at every rank.
+ *
+ * @param service of a running service, its shards and nodes. It covers the whole service, even if
+ *     the statuses are those of a slice.
+ */
+public record StatusMesh(ValueMesh<Status> statuses, Optional<ServiceStatus> service) {
   private static final int FIRST_FAILURE = new Status.Failed("").stage();
 
   /** Orders Unknown above all stages except failures, because the rank may have failed too. */
@@ -24,9 +29,13 @@ public record StatusMesh(@JsonValue ValueMesh<Status> statuses) {
           .thenComparing(status -> status instanceof Status.Unknown)
           .thenComparingInt(Status::stage);
 
-  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public StatusMesh {
     requireNonNull(statuses, "statuses");
+  }
+
+  /** Creates the statuses of a resource that is not a service. */
+  public StatusMesh(ValueMesh<Status> statuses) {
+    this(statuses, Optional.empty());
   }
 
   /**

@@ -139,33 +139,8 @@ public sealed interface WorldCause {
    *
    * @param node the node that they wait for, if the reason concerns one
    */
-  record MoveDelayed(RankSet ranks, Reason reason, Optional<String> node) implements WorldCause {
-
-    /** What a move or restart waits for. */
-    public enum Reason {
-      /** A node has joined within the last {@code mesh.system.rebalance-delay}. */
-      NODE_JOINED("a node has just joined, and more may follow (mesh.system.rebalance-delay)"),
-      /** The node is shutting down, and may be running the control plane. */
-      NODE_LEAVING("node %s is leaving the cluster"),
-      /** The current host of the ranks is unreachable, so it would not receive their stop. */
-      HOST_UNREACHABLE("the old host %s does not respond"),
-      /** The new host of the ranks has yet to show that its members start. */
-      HOST_ON_TRIAL("the first member on the new host %s has not served for long enough"),
-      /** The limit on the ranks that are down at the same time is reached. */
-      OTHER_SWITCHES("other ranks are moving, and do not serve yet"),
-      /** The ranks are the only ones that serve their shards. */
-      LAST_REPLICA("another replica of the shard must serve first"),
-      /** No other host is usable, has declared the service and accepts the ranks. */
-      NO_HOST("no other host is available; start a node that declares the service"),
-      /** The node has not answered the check that precedes each planned stop. */
-      UNCONFIRMED("host %s has not yet confirmed its state");
-
-      private final String text;
-
-      Reason(String text) {
-        this.text = text;
-      }
-    }
+  record MoveDelayed(RankSet ranks, WaitReason reason, Optional<String> node)
+      implements WorldCause {
 
     /**
      * Returns the reason in words.
@@ -174,12 +149,26 @@ public sealed interface WorldCause {
      */
     @InternalApi
     public String explanation() {
-      return reason.text.formatted(node.map(RankFailure::address).orElse(""));
+      return reason.explanation(node);
     }
 
     @Override
     public String toString() {
       return "ranks [%s] wait to move or restart, because %s".formatted(ranks, explanation());
+    }
+  }
+
+  /**
+   * Ranks of a service have no member, because no host may take them.
+   *
+   * @param isTemporary whether they will get a place without any change of the cluster, so that
+   *     requests wait for them. Otherwise requests fail at once.
+   */
+  record Unplaced(RankSet ranks, WaitReason reason, boolean isTemporary) implements WorldCause {
+    @Override
+    public String toString() {
+      return "ranks [%s] have no place, because %s"
+          .formatted(ranks, reason.explanation(Optional.empty()));
     }
   }
 

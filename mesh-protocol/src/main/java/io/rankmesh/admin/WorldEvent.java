@@ -174,6 +174,14 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
     }
   }
 
+  /** All members of a service serve, but some of its replicas have no place. */
+  record Degraded(WorldId world) implements Change {
+    @Override
+    public String toString() {
+      return "world " + world + ": DEGRADED";
+    }
+  }
+
   /**
    * A restart, move or drain has begun to stop or start ranks of a LIVE world. This is not a
    * failure.

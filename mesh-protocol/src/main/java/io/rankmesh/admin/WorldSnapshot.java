@@ -10,12 +10,14 @@ import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The state of one world at the time of the query.
  *
  * @param uid {@link WorldUid#NONE} until the world is created
  * @param hosts the hosts of the world, in order
+ * @param nodes of a service, all nodes that may run it, with their room; otherwise empty
  * @param procs the procs that have joined, in rank order
  * @param pending the ranks that have not joined, in rank order
  * @param problems the failures since the world was last LIVE, with the probable cause first
@@ -35,6 +37,7 @@ public record WorldSnapshot(
     WorldStatus status,
     Labels labels,
     List<HostInfo> hosts,
+    List<ServiceNode> nodes,
     List<ProcInfo> procs,
     List<PendingRanks> pending,
     WorldProblems problems,
@@ -44,6 +47,7 @@ public record WorldSnapshot(
     boolean isStopping) {
   public WorldSnapshot {
     hosts = List.copyOf(hosts);
+    nodes = List.copyOf(nodes);
     procs = List.copyOf(procs);
     pending = List.copyOf(pending);
     inputs = Map.copyOf(inputs);
@@ -66,6 +70,7 @@ public record WorldSnapshot(
         status,
         labels,
         hosts,
+        List.of(),
         procs,
         pending,
         problems,
@@ -93,6 +98,13 @@ public record WorldSnapshot(
     return hasRecovered ? WorldProblems.none().with(problems.others()) : problems;
   }
 
+  /** Returns the shards, replicas and nodes of a service; empty for any other world. */
+  public Optional<ServiceStatus> service() {
+    return Environment.Service.LABEL.matches(labels) && shape.isKnown()
+        ? Optional.of(ServiceStatus.of(this))
+        : Optional.empty();
+  }
+
   public WorldRef ref() {
     return new WorldRef(world, uid);
   }
@@ -112,9 +124,34 @@ public record WorldSnapshot(
         status,
         labels,
         otherHosts,
+        nodes,
         otherProcs,
         otherPending,
         WorldProblems.none(),
+        restartsLostRanks,
+        gracePeriod,
+        inputs,
+        isStopping);
+  }
+
+  /**
+   * Returns the same world without its hosts, nodes and ranks.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public WorldSnapshot withoutParts() {
+    return new WorldSnapshot(
+        world,
+        uid,
+        shape,
+        status,
+        labels,
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(),
+        problems,
         restartsLostRanks,
         gracePeriod,
         inputs,
@@ -145,6 +182,7 @@ public record WorldSnapshot(
         otherStatus,
         labels,
         hosts,
+        nodes,
         procs,
         pending,
         otherProblems,

@@ -31,9 +31,23 @@ public sealed interface WorldStatus {
     }
   }
 
-  /** Returns whether the world is LIVE or UPDATING, so that it has recovered from all failures. */
+  /**
+   * A service runs fewer replicas than it declares, because the others have no place. Each shard
+   * has a replica, and all members serve.
+   */
+  record Degraded() implements WorldStatus {
+    @Override
+    public String toString() {
+      return "DEGRADED";
+    }
+  }
+
+  /**
+   * Returns whether the world is LIVE, DEGRADED or UPDATING, so that it has recovered from all
+   * failures.
+   */
   default boolean isUp() {
-    return this instanceof Live || this instanceof Updating;
+    return this instanceof Live || this instanceof Degraded || this instanceof Updating;
   }
 
   /** The programs of all ranks have exited with code 0. */

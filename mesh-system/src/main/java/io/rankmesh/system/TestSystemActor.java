@@ -17,6 +17,7 @@ import io.rankmesh.internal.controlplane.WorldStore;
 import io.rankmesh.internal.lockstep.Lockstep;
 import io.rankmesh.internal.protocol.ControlTransport;
 import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.HostResources;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.SpawnProcReply;
@@ -156,7 +157,7 @@ public final class TestSystemActor {
         .replyTo()
         .tell(
             new HostMessage.Announcement(
-                node, List.of(), Optional.empty(), Map.of(), false, false));
+                node, List.of(), Optional.empty(), HostResources.NONE, Map.of(), false, false));
     return agent;
   }
 

@@ -14,6 +14,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.controlplane.SystemSettings;
 import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.HostResources;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.ProcIncarnations;
 import io.rankmesh.testing.ManualScheduler;
@@ -81,7 +82,13 @@ class HostPollingTest {
         .replyTo()
         .tell(
             new HostMessage.Announcement(
-                idle.host(), List.of(unwanted), Optional.empty(), Map.of(), false, false));
+                idle.host(),
+                List.of(unwanted),
+                Optional.empty(),
+                HostResources.NONE,
+                Map.of(),
+                false,
+                false));
 
     assertThat(agent.expectMessageClass(HostMessage.TerminateProcs.class).procs())
         .isEqualTo(unwanted);
@@ -113,7 +120,13 @@ class HostPollingTest {
         .replyTo()
         .tell(
             new HostMessage.Announcement(
-                host, List.of(), Optional.of("no fork"), Map.of(), false, false));
+                host,
+                List.of(),
+                Optional.of("no fork"),
+                HostResources.NONE,
+                Map.of(),
+                false,
+                false));
 
     assertThat(plane.snapshot().idleHosts()).containsExactly("h");
   }

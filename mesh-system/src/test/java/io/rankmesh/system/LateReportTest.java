@@ -7,6 +7,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.admin.HostInfo;
 import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.HostResources;
 import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.internal.protocol.ServiceReport;
 import io.rankmesh.internal.protocol.ServiceReport.FailedStarts;
@@ -41,8 +42,10 @@ class LateReportTest {
       new ServiceReport(
           new ServiceLayout(Shape.of(1), Optional.empty()),
           /* leaveTimeout= */ Optional.of(Duration.ofMinutes(1)),
+          /* rankBytes= */ 0,
           PlanId.NONE,
           /* isReady= */ false,
+          ServiceReport.Loads.NONE,
           /* prepared= */ Set.of(),
           /* serving= */ Set.of(),
           /* isSettling= */ false,
@@ -62,8 +65,8 @@ class LateReportTest {
             : new HostReport.Leaving(gone, KIT.system().ignoreRef()));
     plane.present();
 
-    declare(plane, "busy");
-    TestProbe<HostMessage> idle = declare(plane, "idle");
+    declare(plane, "busy", ServiceReport.empty(IDLE.layout()));
+    TestProbe<HostMessage> idle = declare(plane, "idle", IDLE);
     plane.timePasses(Duration.ofMinutes(1));
 
     HostMessage.ServicePlan plan = idle.expectMessageClass(HostMessage.ServicePlan.class);
@@ -89,22 +92,25 @@ class LateReportTest {
                     host,
                     procs,
                     Optional.empty(),
+                    HostResources.NONE,
                     Map.of(TRAIN, IDLE),
                     false,
                     /* isStopped= */ true));
 
     reports.accept(ProcIncarnations.of(List.of(new ProcIncarnation(TRAIN.proc(0), 1))));
-    declare(plane, "new");
+    declare(plane, "new", IDLE);
     plane.timePasses(Duration.ofMinutes(2));
     assertThat(plane.snapshot().worlds()).isEmpty();
 
     reports.accept(List.of());
+    plane.timePasses(Duration.ofSeconds(1));
     assertThat(plane.snapshot().worlds()).hasSize(1);
     assertThat(plane.snapshot().worlds().get(0).hosts()).map(HostInfo::node).containsExactly("new");
     assertThat(plane.snapshot().idleHosts()).isEmpty();
   }
 
-  private static TestProbe<HostMessage> declare(TestPlane plane, String node) {
+  private static TestProbe<HostMessage> declare(
+      TestPlane plane, String node, ServiceReport report) {
     TestProbe<HostMessage> agent = KIT.createTestProbe(HostMessage.class);
     TestProbe<HostMessage> polled = KIT.createTestProbe(HostMessage.class);
     plane.hostUp(node, polled);
@@ -114,7 +120,13 @@ class LateReportTest {
         .replyTo()
         .tell(
             new HostMessage.Announcement(
-                host, List.of(), Optional.empty(), Map.of(TRAIN, IDLE), false, false));
+                host,
+                List.of(),
+                Optional.empty(),
+                HostResources.NONE,
+                Map.of(TRAIN, report),
+                false,
+                false));
     return agent;
   }
 }

@@ -18,6 +18,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.cache.WorldCache;
 import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.HostResources;
 import io.rankmesh.internal.protocol.Notification;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.protocol.WorldUpdate;
@@ -145,6 +146,7 @@ final class TestPlane {
         new HostNode(node, life(incarnation()), dedicated, addressOf(agent.ref())),
         List.of(),
         Optional.empty(),
+        HostResources.NONE,
         Map.of(),
         false,
         false);

@@ -1,5 +1,6 @@
 package io.rankmesh.testkit;
 
+import static io.rankmesh.admin.ShardHealth.COMPLETE;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -89,9 +90,17 @@ class ReplicatedServiceTest {
         .build();
   }
 
+  /** Declares a service on the first node and on a new one, and returns the first's handle. */
+  private ActorMesh<Query> onTwoNodes(ServiceSpec<Query> spec) {
+    Mesh.get(mesh.join()).service(spec.withReplicas("replica"));
+    return Mesh.get(first).service(spec.withReplicas("replica"));
+  }
+
   private ActorMesh<Query> start(String shape) {
-    ActorMesh<Query> index =
-        Mesh.get(first).service(spec(shape, rank -> {}).withReplicas("replica"));
+    ActorMesh<Query> index = onTwoNodes(spec(shape, rank -> {}));
+    Waiting.until(
+        "all replicas",
+        () -> get(index.status()).service().filter(it -> it.health() == COMPLETE).isPresent());
     get(index.ask(Integer.class, Query::new).barrier());
     return index;
   }
@@ -190,11 +199,9 @@ class ReplicatedServiceTest {
     Preparation<String> load =
         Preparation.of(at -> (at.rank() == 1 ? gate : never).get(), Duration.ZERO);
     ActorMesh<Query> index =
-        Mesh.get(first)
-            .service(
-                ServiceSpec.of(
-                        "index", "replica=2", Query.class, load, (at, value) -> member(at.rank()))
-                    .withReplicas("replica"));
+        onTwoNodes(
+            ServiceSpec.of(
+                "index", "replica=2", Query.class, load, (at, value) -> member(at.rank())));
     CompletableFuture<Integer> early = read(index).one();
 
     gate.complete("");
@@ -206,7 +213,7 @@ class ReplicatedServiceTest {
   @Test
   @DisplayName("SA-35: a node that leaves keeps its last replica until another one serves")
   void aLeavingNodeWaitsForAReplica() {
-    start("replica=2");
+    get(read(Mesh.get(first).service(spec("replica=2", rank -> {}).withReplicas("replica"))).one());
     ActorSystem<?> second = mesh.join();
     Work slowStart =
         rank -> {
@@ -215,17 +222,22 @@ class ReplicatedServiceTest {
         };
     ActorMesh<Query> index =
         Mesh.get(second).service(spec("replica=2", slowStart).withReplicas("replica"));
-    Waiting.until("readiness", () -> Mesh.get(second).isReady() || steps.contains("start"));
+    Waiting.until("the second replica", () -> steps.contains("start"));
 
     CompletableFuture<?> left =
         CompletableFuture.runAsync(() -> mesh.leave(first), Background.OWN_THREAD);
-    Waiting.until("the first move", () -> steps.contains("start"));
-    get(read(index).one());
-    assertThat(steps).containsExactly("stop", "start");
+    Waiting.until(
+        "the refusal to move the first replica",
+        () ->
+            get(index.status()).service().stream()
+                .flatMap(service -> service.shards().get(0).replicas().stream())
+                .anyMatch(replica -> replica.waitsFor().isPresent()));
+    assertThat(get(read(index).one())).isZero();
+    assertThat(steps).containsExactly("start");
     gate.complete("");
     get(left);
 
-    get(index.ask(Integer.class, Query::new).barrier());
+    assertThat(get(read(index).one())).isEqualTo(1);
   }
 
   @Test

@@ -58,13 +58,18 @@ final class Replica {
     this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
   }
 
-  /** Declares two replicas of each shard. A new one builds its index while the old one serves. */
-  static ServiceSpec<Command> service(Documents documents) {
+  /**
+   * Declares two replicas of each shard. A new one builds its index while the old one serves.
+   *
+   * @param shardBytes the memory for one replica, by which the mesh decides how many fit on a node
+   */
+  static ServiceSpec<Command> service(Documents documents, long shardBytes) {
     Preparation<ShardIndex> load =
         Preparation.of(
             at -> ShardIndex.load(documents, at.without("replica").rank()), Duration.ofMinutes(1));
     return ServiceSpec.of("index", SHARDS + ",replica=2", Command.class, load, Replica::create)
-        .withReplicas("replica");
+        .withReplicas("replica")
+        .withMemoryPerRank(shardBytes);
   }
 
   private static Behavior<Command> create(SpawnContext spawn, ShardIndex index) {

@@ -63,7 +63,7 @@ class RoutesTest {
 
   @Test
   void theNextSearchSeesAWrite() {
-    Routes routes = routes(TestActorMesh.of(kit, Replica.service(documents)));
+    Routes routes = routes(TestActorMesh.of(kit, Replica.service(documents, 1 << 20)));
 
     routes.store("note", "a ripe pear").join();
     assertEquals(1, routes.search("Pear ripe").join().total());
@@ -74,7 +74,7 @@ class RoutesTest {
 
   @Test
   void oneReplicaOfEachShardIsEnough() {
-    TestActorMesh<Command> index = TestActorMesh.of(kit, Replica.service(documents));
+    TestActorMesh<Command> index = TestActorMesh.of(kit, Replica.service(documents, 1 << 20));
     Routes routes = routes(index);
     List.of("a", "b", "c", "d", "e").forEach(id -> routes.store(id, "pear").join());
 

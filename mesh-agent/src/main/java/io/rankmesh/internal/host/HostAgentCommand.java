@@ -29,8 +29,8 @@ public sealed interface HostAgentCommand extends DeadLetterSuppression {
   record Declare(ServiceSpec<?> service, CompletableFuture<Done> ready)
       implements HostAgentCommand {}
 
-  /** An attempt to prepare a rank of a service has succeeded or failed. */
-  record PreparationEnded(ProcId rank) implements HostAgentCommand {}
+  /** The preparation of a rank has ended, is overdue, has been closed or may be tried again. */
+  record PreparationChanged(ProcId rank) implements HostAgentCommand {}
 
   /** The member of a service has a new state. */
   record MemberChanged(ProcIncarnation proc, MemberSetup.State state) implements HostAgentCommand {}

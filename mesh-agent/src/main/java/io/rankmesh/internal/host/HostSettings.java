@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.rankmesh.internal.host.outputstore.OutputSettings;
 import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.os.PrivateDirectory;
+import io.rankmesh.internal.protocol.HostResources;
 import io.rankmesh.internal.settings.ProcStartTimeout;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.subprocess.environment.JvmCommand;
@@ -31,6 +32,7 @@ import java.util.Optional;
  * @param ports the rendezvous ports of programs
  * @param concurrentPreparations maximum number of ranks of services that are prepared at the same
  *     time
+ * @param serviceMemory the bytes that the ranks of all services may take
  */
 public record HostSettings(
     Duration exitTimeout,
@@ -44,7 +46,8 @@ public record HostSettings(
     int concurrentStarts,
     Optional<Path> sharedArchive,
     PortRange ports,
-    int concurrentPreparations) {
+    int concurrentPreparations,
+    long serviceMemory) {
   /**
    * Reads {@code mesh.host}.
    *
@@ -65,7 +68,15 @@ public record HostSettings(
         concurrentStarts(in.integer("advanced.concurrent-jvm-starts", 0, 10_000)),
         Optional.of(in.text("jvm.shared-archive")).filter(file -> !file.isEmpty()).map(Path::of),
         PortRange.from(root).orElse(PortRange.DEFAULT),
-        in.integer("concurrent-preparations", 1, 10_000));
+        in.integer("concurrent-preparations", 1, 10_000),
+        in.bytesOrPercent("service-memory", Runtime.getRuntime().maxMemory()));
+  }
+
+  /** Returns what this host offers to services. */
+  public HostResources resources() {
+    return new HostResources(
+        Optional.ofNullable(labels.entries().get("zone")).filter(zone -> !zone.isEmpty()),
+        serviceMemory);
   }
 
   private static int concurrentStarts(int configured) {

@@ -7,12 +7,14 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import io.rankmesh.actor.Preparation;
 import io.rankmesh.actor.ServiceSpec;
+import io.rankmesh.internal.host.Preparations.Request;
 import io.rankmesh.internal.host.Preparations.Task;
 import io.rankmesh.internal.host.core.StartFailures;
 import io.rankmesh.internal.proc.MemberSetup;
 import io.rankmesh.internal.proc.MemberSetup.State;
 import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.internal.protocol.ServiceReport;
+import io.rankmesh.internal.protocol.ServiceReport.Loads;
 import io.rankmesh.internal.protocol.ServiceReport.PlanId;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.host.HostMessage;
@@ -21,7 +23,9 @@ import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -30,17 +34,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The services that the application has declared on this host. Prepares the ranks that the control
  * plane has planned for it, and reports the state of its members. Runs in the host's agent.
  */
 public final class HostedServices {
+  private static final Logger LOG = LoggerFactory.getLogger(HostedServices.class);
+
   /**
    * How long a report waits for further changes. It waits 1 ms longer for each ten ranks, because
    * it lists them all.
    */
   private static final Duration REPORT_DELAY = Duration.ofMillis(20);
+
+  /** No load is overdue before this time, however short the leave timeout is. */
+  private static final Duration MIN_TIME_TO_LOAD = Duration.ofSeconds(10);
 
   private final ActorRef<HostAgentCommand> agent;
   private final Timers<HostAgentCommand> timers;
@@ -57,11 +68,21 @@ public final class HostedServices {
     this.preparations =
         new Preparations(
             setup.settings().concurrentPreparations(),
+            setup.settings().resources().capacityBytes(),
             context.getSystem().dynamicAccess().classLoader());
   }
 
   public void declare(HostAgentCommand.Declare declare) {
-    services.put(declare.service().id(), new Service(declare.service(), declare.ready()));
+    ServiceSpec<?> spec = declare.service();
+    services.put(spec.id(), new Service(spec, declare.ready()));
+    long capacity = setup.settings().resources().capacityBytes();
+    if (spec.memoryPerRank() > capacity) {
+      LOG.error(
+          "service {}: this node can run none of its ranks, because a rank needs {} bytes, and the node has only {}; raise the heap or mesh.host.service-memory, or use more shards",
+          spec.id(),
+          spec.memoryPerRank(),
+          capacity);
+    }
   }
 
   public void follow(HostMessage.ServicePlan plan) {
@@ -103,8 +124,8 @@ public final class HostedServices {
     of(change.proc().proc()).orElseThrow().change(change.proc(), change.state());
   }
 
-  public void onPreparationEnded(HostAgentCommand.PreparationEnded ended) {
-    of(ended.rank()).orElseThrow().onPreparationEnded(ended.rank());
+  public void onPreparationChanged(HostAgentCommand.PreparationChanged change) {
+    of(change.rank()).orElseThrow().onPreparationChanged(change.rank());
   }
 
   /**
@@ -157,6 +178,7 @@ public final class HostedServices {
 
   private final class Service {
     final ServiceSpec<?> spec;
+    final ServiceLayout layout;
     final CompletableFuture<Done> ready;
     final StartFailures failures = new StartFailures();
     final Map<ProcIncarnation, State> members = new HashMap<>();
@@ -165,9 +187,11 @@ public final class HostedServices {
     final Map<Integer, Task> ahead = new HashMap<>();
 
     final Map<ProcIncarnation, Task> used = new HashMap<>();
+    boolean hasServed;
 
     Service(ServiceSpec<?> spec, CompletableFuture<Done> ready) {
       this.spec = spec;
+      this.layout = new ServiceLayout(spec.shape(), spec.replicas());
       this.ready = ready;
     }
 
@@ -187,10 +211,17 @@ public final class HostedServices {
 
     private Task prepare(int rank) {
       ProcId proc = spec.id().proc(rank);
+      Request request =
+          new Request(
+              proc,
+              layout.shardOf(rank),
+              spec.memoryPerRank(),
+              spec.preparation()
+                  .map(preparation -> () -> preparation.load(spec.shape().point(rank))),
+              Collections.max(List.of(spec.leaveTimeout(), MIN_TIME_TO_LOAD)));
+      reportSoon();
       return preparations.start(
-          proc,
-          () -> spec.preparation().orElseThrow().load(spec.shape().point(rank)),
-          () -> agent.tell(new HostAgentCommand.PreparationEnded(proc)));
+          request, () -> agent.tell(new HostAgentCommand.PreparationChanged(proc)));
     }
 
     private void discard(int rank) {
@@ -198,7 +229,7 @@ public final class HostedServices {
       reportSoon();
     }
 
-    void onPreparationEnded(ProcId proc) {
+    void onPreparationChanged(ProcId proc) {
       int rank = proc.rank().value();
       Optional<String> error = Optional.ofNullable(ahead.get(rank)).flatMap(Task::error);
       if (error.isPresent()) {
@@ -212,7 +243,7 @@ public final class HostedServices {
       members.put(proc, new State.Loading());
       Consumer<State> listener =
           state -> agent.tell(new HostAgentCommand.MemberChanged(proc, state));
-      if (spec.preparation().isEmpty()) {
+      if (spec.preparation().isEmpty() && spec.memoryPerRank() == 0) {
         return new MemberSetup<>(spec, listener);
       }
       Task task =
@@ -224,10 +255,11 @@ public final class HostedServices {
 
     void change(ProcIncarnation proc, State state) {
       State before = members.replace(proc, state);
+      hasServed |= state instanceof State.Serving;
       if (state instanceof State.Serving && before instanceof State.Failing) {
         failures.recovered();
       } else if (state instanceof State.Serving serving && serving.isSettled()) {
-        failures.started(rank(proc));
+        layout.ranksOf(layout.shardOf(rank(proc))).forEach(failures::started);
       }
       reportSoon();
     }
@@ -251,11 +283,22 @@ public final class HostedServices {
               stuck.put(rank(proc), blocked.activity());
             }
           });
+      // The end of a backoff changes the report.
+      failures
+          .backoffLeft(setup.now())
+          .ifPresent(
+              left ->
+                  timers.startSingleTimer(
+                      new HostAgentCommand.PreparationChanged(spec.id().proc(0)), left));
+      Loads loads = preparations.loads(spec.id());
       return new ServiceReport(
-          new ServiceLayout(spec.shape(), spec.replicas()),
+          layout,
           spec.preparation().map(Preparation::leaveTimeout),
+          spec.memoryPerRank(),
           followed,
           ready.isDone(),
+          new Loads(
+              loads.held(), loads.queued(), loads.overdue(), loads.hasFinishedAny() || hasServed),
           ahead.keySet().stream()
               .filter(rank -> requireNonNull(ahead.get(rank)).value().isDone())
               .collect(Collectors.toSet()),

@@ -5,24 +5,34 @@ import io.rankmesh.admin.StackTrace;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Threads;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.protocol.ServiceReport.Loads;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link Preparation}s of a node, a few at a time, and closes their values. A rank has at
+ * Runs the {@link Preparation}s of a node, a few at a time, and closes their values. A shard has at
  * most one value on the node, so that it can use a directory of its own.
+ *
+ * <p>A load begins only when its rank fits into the node's capacity. The control plane assigns no
+ * more than that, but it can't know when a cancelled load has returned or a value has been closed.
  *
  * <p>Thread-safe. It is not part of an actor, because it must still close a value that arrives
  * after the host has stopped.
@@ -33,6 +43,7 @@ final class Preparations {
   private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
   private final int maxRunning;
+  private final long capacityBytes;
   private final ClassLoader loader;
   private final Duration retryDelay;
   private final Set<Task> waiting = new LinkedHashSet<>();
@@ -40,33 +51,70 @@ final class Preparations {
   /** The waiting tasks whose ranks are down. */
   private final Set<Task> urgent = new LinkedHashSet<>();
 
-  /** The task of each rank that is running, or whose value has not been closed. */
-  private final Map<ProcId, Task> active = new HashMap<>();
+  /** The waiting tasks that load nothing, and so need only memory. */
+  private final Set<Task> reservations = new LinkedHashSet<>();
+
+  /** The task of each shard that is running, or whose value has not been closed. */
+  private final Map<ShardId, Task> active = new HashMap<>();
 
   private final Set<Task> running = new HashSet<>();
+  private final Map<WorldId, Duration> longestLoads = new HashMap<>();
+  private long usedBytes;
+
+  private record ShardId(WorldId service, int shard) {}
+
+  /**
+   * What a rank needs before its member can start.
+   *
+   * @param bytes the memory that it takes until its value is closed
+   * @param load empty if the service has no preparation
+   * @param timeAllowed after this time, the load is overdue, unless another one of its service has
+   *     taken half as long on this node
+   */
+  record Request(
+      ProcId rank, int shard, long bytes, Optional<Callable<?>> load, Duration timeAllowed) {}
 
   /**
    * @param loader the context class loader for the application's code
    */
-  Preparations(int maxRunning, ClassLoader loader) {
-    this(maxRunning, loader, RETRY_DELAY);
+  Preparations(int maxRunning, long capacityBytes, ClassLoader loader) {
+    this(maxRunning, capacityBytes, loader, RETRY_DELAY);
   }
 
-  Preparations(int maxRunning, ClassLoader loader, Duration retryDelay) {
+  Preparations(int maxRunning, long capacityBytes, ClassLoader loader, Duration retryDelay) {
     this.retryDelay = retryDelay;
     this.maxRunning = maxRunning;
+    this.capacityBytes = capacityBytes;
     this.loader = loader;
   }
 
   /**
    * Prepares a rank, and tries again after each failure until the task is released.
    *
-   * @param onAttempt called on any thread after each attempt, unless the task was released
+   * @param onChange called on any thread when an attempt has ended or is overdue, and when the
+   *     task's memory is free again
    */
-  synchronized Task start(ProcId rank, Callable<?> load, Runnable onAttempt) {
-    Task task = new Task(rank, load, onAttempt);
+  synchronized Task start(Request request, Runnable onChange) {
+    Task task = new Task(request, onChange);
     enqueue(task);
     return task;
+  }
+
+  /** Returns the state of a service's loads. */
+  synchronized Loads loads(WorldId service) {
+    return new Loads(
+        ranks(service, active.values().stream()),
+        ranks(service, Stream.of(urgent, waiting, reservations).flatMap(Set::stream)),
+        ranks(service, running.stream().filter(task -> task.isOverdue)),
+        longestLoads.containsKey(service));
+  }
+
+  private static Set<Integer> ranks(WorldId service, Stream<Task> tasks) {
+    return tasks
+        .map(task -> task.rank)
+        .filter(rank -> rank.world().equals(service))
+        .map(rank -> rank.rank().value())
+        .collect(Collectors.toSet());
   }
 
   /**
@@ -90,8 +138,9 @@ final class Preparations {
       task.isReleased = true;
       waiting.remove(task);
       urgent.remove(task);
+      reservations.remove(task);
       task.thread.ifPresent(Thread::interrupt);
-      task.value.thenAccept(value -> onOwnThread(() -> close(task, value.orElseThrow())));
+      task.value.thenAccept(value -> onOwnThread(() -> close(task, value)));
     }
   }
 
@@ -109,26 +158,33 @@ final class Preparations {
 
   private synchronized void enqueue(Task task) {
     if (!task.isReleased) {
-      (task.isUrgent ? urgent : waiting).add(task);
+      (task.request.load.isEmpty() ? reservations : task.isUrgent ? urgent : waiting).add(task);
       startNext();
     }
   }
 
   private synchronized void startNext() {
+    startWhile(reservations, () -> true);
     startWhile(
         urgent,
         () -> running.size() < maxRunning || running.stream().noneMatch(task -> task.isUrgent));
     startWhile(waiting, () -> running.size() < maxRunning);
   }
 
-  private void startWhile(Set<Task> queue, BooleanSupplier hasRoom) {
+  private void startWhile(Set<Task> queue, BooleanSupplier hasTurn) {
     Iterator<Task> tasks = queue.iterator();
-    while (tasks.hasNext() && hasRoom.getAsBoolean()) {
+    while (tasks.hasNext() && hasTurn.getAsBoolean()) {
       Task task = tasks.next();
-      if (active.putIfAbsent(task.rank, task) == null) {
+      if (usedBytes + task.request.bytes <= capacityBytes
+          && active.putIfAbsent(task.shard(), task) == null) {
         tasks.remove();
-        running.add(task);
-        onOwnThread(() -> attempt(task));
+        usedBytes += task.request.bytes;
+        if (task.request.load.isPresent()) {
+          running.add(task);
+          onOwnThread(() -> attempt(task));
+        } else {
+          task.value.complete(Optional.empty());
+        }
       }
     }
   }
@@ -136,11 +192,14 @@ final class Preparations {
   private void attempt(Task task) {
     CompletableFuture<Done> over = new CompletableFuture<>();
     Optional<?> value = Optional.empty();
+    long beganNs = AwakeClock.nanos();
     try {
       if (enter(task)) {
         LOG.info("{}: preparing", task.rank);
         logUntil(over, task.rank, Thread.currentThread());
-        value = Optional.of(task.load.call());
+        Duration allowed = timeAllowed(task);
+        Background.onTimeout(over, allowed, () -> markOverdue(task, allowed));
+        value = Optional.of(task.request.load.orElseThrow().call());
         LOG.info("{}: prepared", task.rank);
       }
     } catch (Throwable e) { // an Error, too, fails only this preparation
@@ -151,7 +210,27 @@ final class Preparations {
       }
     } finally {
       over.complete(Done.getInstance());
-      leave(task, value);
+      leave(task, value, Duration.ofNanos(AwakeClock.nanos() - beganNs));
+    }
+  }
+
+  private synchronized Duration timeAllowed(Task task) {
+    Duration longest = longestLoads.getOrDefault(task.rank.world(), Duration.ZERO);
+    return max(task.request.timeAllowed, longest.multipliedBy(2));
+  }
+
+  private static Duration max(Duration a, Duration b) {
+    return Collections.max(List.of(a, b));
+  }
+
+  private synchronized void markOverdue(Task task, Duration allowed) {
+    if (running.contains(task)) {
+      LOG.warn(
+          "{}: its preparation has run for over {} s, so another node may overtake it; if such loads are normal, raise the leave timeout",
+          task.rank,
+          allowed.toSeconds());
+      task.isOverdue = true;
+      task.onChange.run();
     }
   }
 
@@ -175,26 +254,26 @@ final class Preparations {
     return !task.isReleased;
   }
 
-  private synchronized void leave(Task task, Optional<?> value) {
+  private synchronized void leave(Task task, Optional<?> value, Duration taken) {
+    task.isOverdue = false;
     task.thread = Optional.empty();
     Thread.interrupted();
     running.remove(task);
     if (value.isPresent()) {
       task.error = Optional.empty();
+      longestLoads.merge(task.rank.world(), taken, Preparations::max);
       task.value.complete(value);
       startNext();
+      task.onChange.run();
     } else {
       deactivate(task);
       Background.after(retryDelay).execute(() -> enqueue(task));
     }
-    if (!task.isReleased) {
-      task.onAttempt.run();
-    }
   }
 
-  private void close(Task task, Object value) {
+  private void close(Task task, Optional<?> value) {
     try {
-      if (value instanceof AutoCloseable resource) {
+      if (value.orElse(null) instanceof AutoCloseable resource) {
         resource.close();
       }
     } catch (Throwable e) {
@@ -205,11 +284,13 @@ final class Preparations {
   }
 
   private synchronized void deactivate(Task task) {
-    active.remove(task.rank);
+    active.remove(task.shard());
+    usedBytes -= task.request.bytes;
     if (task.isReleased) {
       task.closed.complete(Done.getInstance());
     }
     startNext();
+    task.onChange.run();
   }
 
   private void onOwnThread(Runnable code) {
@@ -221,19 +302,24 @@ final class Preparations {
   /** Tracks the preparation of one rank, and holds its value until that is closed. */
   static final class Task {
     private final ProcId rank;
-    private final Callable<?> load;
-    private final Runnable onAttempt;
+    private final Request request;
+    private final Runnable onChange;
     private final CompletableFuture<Optional<?>> value = new CompletableFuture<>();
     private final CompletableFuture<Done> closed = new CompletableFuture<>();
     private Optional<Thread> thread = Optional.empty();
     private boolean isUrgent;
+    private boolean isOverdue;
     private volatile boolean isReleased;
     private volatile Optional<String> error = Optional.empty();
 
-    private Task(ProcId rank, Callable<?> load, Runnable onAttempt) {
-      this.rank = rank;
-      this.load = load;
-      this.onAttempt = onAttempt;
+    private Task(Request request, Runnable onChange) {
+      this.rank = request.rank;
+      this.request = request;
+      this.onChange = onChange;
+    }
+
+    private ShardId shard() {
+      return new ShardId(rank.world(), request.shard);
     }
 
     CompletableFuture<Optional<?>> value() {

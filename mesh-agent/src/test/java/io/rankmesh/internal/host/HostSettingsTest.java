@@ -55,7 +55,8 @@ class HostSettingsTest {
                 Runtime.getRuntime().availableProcessors(),
                 Optional.empty(),
                 PortRange.DEFAULT,
-                4));
+                4,
+                Runtime.getRuntime().maxMemory() / 100 * 75));
   }
 
   @Test
@@ -63,7 +64,7 @@ class HostSettingsTest {
     Config set =
         with(
             "advanced.exit-timeout = 4s, proc-start-timeout = 5s, advanced.stderr-tail-lines = 0, output { directory = /spool, spool-size = 1MiB, retention = 1h, shutdown-timeout = 0s }, advanced.max-exited-procs = 7, advanced.output-timeout = 6s, labels { zone = a, \"gpu.type\" = h100 },"
-                + " jvm { options = [\"-Xmx1g\"], shared-archive = \"/tmp/mesh.jsa\" }, advanced.concurrent-jvm-starts = 3");
+                + " jvm { options = [\"-Xmx1g\"], shared-archive = \"/tmp/mesh.jsa\" }, advanced.concurrent-jvm-starts = 3, service-memory = 200 GiB");
 
     assertThat(HostSettings.from(set))
         .isEqualTo(
@@ -79,7 +80,8 @@ class HostSettingsTest {
                 3,
                 Optional.of(Path.of("/tmp/mesh.jsa")),
                 PortRange.DEFAULT,
-                4));
+                4,
+                200L << 30));
   }
 
   @ParameterizedTest
@@ -93,6 +95,8 @@ class HostSettingsTest {
     "output.spool-size, 1KiB, must be",
     "advanced.stderr-tail-lines, many, stderr-tail-lines",
     "labels, zone, labels",
+    "service-memory, 101%, from 0% to 100%",
+    "service-memory, plenty, plenty",
     "jvm.options, -Xmx1g, jvm.options",
     "jvm.shared-archive, [], jvm.shared-archive"
   })
@@ -119,7 +123,8 @@ class HostSettingsTest {
             1,
             Optional.empty(),
             PortRange.DEFAULT,
-            4);
+            4,
+            0);
 
     assertThat(
             settings

@@ -76,6 +76,7 @@ final class TestHost implements AutoCloseable {
       new OutputSettings(Path.of("target"), SPOOL_BYTES, LONG, LONG);
   static final int ENDED_PROCS = 100;
   static final int CONCURRENT_STARTS = 2;
+  static final long SERVICE_MEMORY = 100;
   static final Labels LABELS = Labels.of("zone", "a");
   static final Instant NOW = Instant.parse("2026-11-21T12:00:00Z");
 
@@ -167,7 +168,8 @@ final class TestHost implements AutoCloseable {
                 CONCURRENT_STARTS,
                 Optional.empty(),
                 PortRange.DEFAULT,
-                4),
+                4,
+                SERVICE_MEMORY),
             detection,
             lease,
             ProcSettings.from(kit.system().settings().config()),

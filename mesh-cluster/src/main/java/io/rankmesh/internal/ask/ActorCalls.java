@@ -7,11 +7,14 @@ import io.rankmesh.StopReport;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.Status;
 import io.rankmesh.actor.StatusMesh;
+import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.client.ClientSettings;
+import io.rankmesh.internal.client.ServiceClient;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.ErrorText;
 import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.Directory.Location;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
@@ -190,6 +193,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
   /** Returns the status of the actor according to the agents of these ranks, in rank order. */
   public CompletableFuture<StatusMesh> status(IntStream ranks) {
     Receivers agents = world.agents(ranks);
+    CachedWorld before = world.watch().state();
     AskMessages<ProcMessage, RankStatus> query =
         new AskMessages.OfAll<>(
             RankStatus.class,
@@ -200,8 +204,15 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
             all ->
                 ValueMesh.of(
                     agents.size(),
-                    i -> status(agents.member(i).owner().actor(name, 0), all.replies().get(i))))
-        .thenApply(StatusMesh::new);
+                    i ->
+                        status(
+                            agents.member(i).owner().actor(name, 0), all.replies().get(i), before)))
+        .thenCombine(
+            world
+                .service()
+                .map(ServiceClient::status)
+                .orElse(CompletableFuture.completedFuture(Optional.empty())),
+            StatusMesh::new);
   }
 
   /** Throws if the replies would blame ranks for the termination of this node. */
@@ -213,9 +224,16 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
     return all;
   }
 
-  private Status status(ActorId actor, Reply<RankStatus> reply) {
+  /**
+   * @param before the world when the agent was asked
+   */
+  private Status status(ActorId actor, Reply<RankStatus> reply, CachedWorld before) {
     if (reply instanceof Reply.Failure<RankStatus> failure) {
-      boolean isNew = world.watch().state().rank(failure.rank()).proc().isEmpty();
+      if (world.directory().locate(actor) instanceof Location.Gone gone
+          && gone.why() instanceof FailureCause.MemberUnavailable) {
+        return new Status.Failed(gone.why().toString());
+      }
+      boolean isNew = before.rank(failure.rank()).proc().isEmpty();
       if ((isNew || failure.cause().isPlanned()) && world.directory().locate(actor).mayComeBack()) {
         return new Status.Initializing();
       }

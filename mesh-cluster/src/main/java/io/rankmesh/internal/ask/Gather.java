@@ -61,6 +61,7 @@ public final class Gather<R, T> implements WorldWatch.Listener {
   private static final int MAX_DEFERRED_BYTES = 4096;
 
   private final WorldClient world;
+  private final CachedWorld worldAtStart;
   private final ActorSystem<?> system;
   private final Timing timing;
   private final Receivers receivers;
@@ -122,6 +123,7 @@ public final class Gather<R, T> implements WorldWatch.Listener {
 
   private Gather(WorldClient world, Executor threads, Timing timing, Request<R, T> request) {
     this.world = world;
+    this.worldAtStart = world.watch().state();
     this.system = world.controlPlaneClient().system();
     this.timing = timing;
     this.receivers = request.receivers();
@@ -245,7 +247,9 @@ public final class Gather<R, T> implements WorldWatch.Listener {
   }
 
   private void onFailure(AskFailure failure) {
-    state.onFailure(failure, world.watch().state());
+    // A request to an agent does not wait for a proc, so a later proc can't explain its failure.
+    boolean hadNoProc = state.isToAgents() && worldAtStart.rank(failure.rank()).live().isEmpty();
+    state.onFailure(failure, hadNoProc ? worldAtStart : world.watch().state());
     deadlines().onReply(timing.clock().getAsLong());
     if (state.hasHeldBack() && !isAwaitingCauses) {
       awaitCauses();

@@ -201,7 +201,12 @@ public final class ControlPlaneClient {
 
   /** Returns the state of the world that has this name now; empty if there is none. */
   CompletableFuture<Optional<WorldSnapshot>> snapshot(WorldId name) {
-    return snapshot(SnapshotFilter.world(name)).thenApply(all -> all.worlds().stream().findFirst());
+    return snapshot(name, settings.controlPlaneTimeout());
+  }
+
+  CompletableFuture<Optional<WorldSnapshot>> snapshot(WorldId name, Duration timeout) {
+    return request(snapshotRequest(SnapshotFilter.world(name), timeout))
+        .thenApply(all -> all.worlds().stream().findFirst());
   }
 
   private static Request<SystemSnapshot> snapshotRequest(SnapshotFilter filter, Duration timeout) {

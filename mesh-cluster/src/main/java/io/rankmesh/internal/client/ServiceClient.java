@@ -17,8 +17,11 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.MemberUnavailable;
 import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.MemberState;
 import io.rankmesh.admin.ProcInfo;
+import io.rankmesh.admin.ServiceStatus;
+import io.rankmesh.admin.ShardHealth;
+import io.rankmesh.admin.WaitReason;
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.cache.CachedRank;
@@ -31,7 +34,6 @@ import io.rankmesh.internal.messaging.Directory.Location;
 import io.rankmesh.internal.messaging.Directory.Location.Restart;
 import io.rankmesh.internal.messaging.Outbox;
 import io.rankmesh.internal.messaging.Router;
-import io.rankmesh.internal.protocol.PendingRuns;
 import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.internal.replica.ReplicaSet;
 import io.rankmesh.internal.telemetry.ObservedService;
@@ -43,9 +45,11 @@ import io.rankmesh.topology.WorldId;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -145,7 +149,7 @@ public final class ServiceClient implements Directory, ObservedService {
   /** Returns the node of a rank, unless its member is missing, unreachable, loading or failing. */
   public Optional<String> servingNode(int rank) {
     return running(watch.state().rank(rank))
-        .filter(proc -> stateOf(proc) == MemberState.SERVING)
+        .filter(proc -> MemberState.of(proc) == MemberState.SERVING)
         .map(ProcInfo::node);
   }
 
@@ -156,7 +160,21 @@ public final class ServiceClient implements Directory, ObservedService {
 
   @Override
   public int size() {
-    return layout.shape().size();
+    return layout().shape().size();
+  }
+
+  @Override
+  public int countShards(ShardHealth health) {
+    return (int)
+        IntStream.range(0, layout().shards().size())
+            .filter(shard -> healthOf(shard) == health)
+            .count();
+  }
+
+  private ShardHealth healthOf(int shard) {
+    long serving =
+        layout().ranksOf(shard).filter(rank -> state(rank) == MemberState.SERVING).count();
+    return ShardHealth.of(serving, layout().replicaCount());
   }
 
   @Override
@@ -164,18 +182,8 @@ public final class ServiceClient implements Directory, ObservedService {
     CachedWorld world = watch.state();
     return running(world.rank(rank))
         .filter(proc -> conflictWith(world).isEmpty())
-        .map(ServiceClient::stateOf)
+        .map(MemberState::of)
         .orElse(MemberState.MISSING);
-  }
-
-  private static MemberState stateOf(ProcInfo proc) {
-    if (!(proc.health() instanceof ProcHealth.Alive)) {
-      return MemberState.MISSING;
-    }
-    if (proc.isLoading()) {
-      return MemberState.LOADING;
-    }
-    return proc.failure().isPresent() ? MemberState.FAILING : MemberState.SERVING;
   }
 
   @Override
@@ -224,8 +232,42 @@ public final class ServiceClient implements Directory, ObservedService {
     CachedRank rank = world.rank(member.owner().rank().value());
     return running(rank)
         .map(proc -> RankLocations.running(proc, Restart.BY_PROC))
-        .orElseGet(
-            () -> new Location.ComingBack(rank.pending().filter(PendingRuns::awaitHost).isEmpty()));
+        .orElseGet(() -> whileMissing(world, rank));
+  }
+
+  /** Messages wait for a missing member, unless its rank has no place and no prospect of one. */
+  private static Location whileMissing(CachedWorld world, CachedRank rank) {
+    Optional<WorldCause.Unplaced> unplaced = unplaced(world, rank.id().rank().value());
+    if (unplaced.filter(cause -> !cause.isTemporary()).isPresent()) {
+      return new Location.Gone(new MemberUnavailable(noPlace(unplaced.get())));
+    }
+    return new Location.ComingBack(
+        unplaced.filter(cause -> cause.reason() == WaitReason.NO_HOST).isEmpty());
+  }
+
+  private static Optional<WorldCause.Unplaced> unplaced(CachedWorld world, int rank) {
+    for (WorldCause cause : world.summary().problems().others()) {
+      if (cause instanceof WorldCause.Unplaced some && some.ranks().contains(rank)) {
+        return Optional.of(some);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static String noPlace(WorldCause.Unplaced cause) {
+    return "its rank has no place, because " + cause.reason().explanation(Optional.empty());
+  }
+
+  /**
+   * Returns the shards and nodes of the service; empty if it has not started. If the control plane
+   * does not reply in time, returns the shards as this node knows them.
+   */
+  public CompletableFuture<Optional<ServiceStatus>> status() {
+    return watch
+        .client()
+        .snapshot(id(), watch.client().settings().inspectTimeout())
+        .exceptionally(silence -> Optional.empty())
+        .thenApply(world -> world.orElseGet(() -> watch.state().toSnapshot()).service());
   }
 
   /** Returns whether this node is a host, and its cluster has no other member. */
@@ -240,7 +282,9 @@ public final class ServiceClient implements Directory, ObservedService {
   public String whyUnavailable(ActorId member) {
     CachedWorld world = watch.state();
     if (world.isCreated()) {
-      return new RankLocations(world).whyUnavailable(member);
+      return unplaced(world, member.owner().rank().value())
+          .map(ServiceClient::noPlace)
+          .orElseGet(() -> new RankLocations(world).whyUnavailable(member));
     }
     return stuckPredecessor()
         .map(cause -> "the service was stopped, and waits for one of its old members: " + cause)

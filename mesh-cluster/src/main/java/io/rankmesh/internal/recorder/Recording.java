@@ -77,6 +77,8 @@ final class Recording {
       shape = created.shape();
     } else if (event instanceof WorldEvent.Live) {
       transition(at, new WorldStatus.Live(), WorldProblems.none());
+    } else if (event instanceof WorldEvent.Degraded) {
+      transition(at, new WorldStatus.Degraded(), WorldProblems.none());
     } else if (event instanceof WorldEvent.Unhealthy unhealthy) {
       transition(at, new WorldStatus.Unhealthy(at), unhealthy.causes());
     } else if (event instanceof WorldEvent.CausesChanged changed) {

@@ -10,6 +10,7 @@ import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.Gathered;
 import io.rankmesh.Reply;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.MemberUnavailable;
 import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.MeshSerializable;
@@ -140,6 +141,20 @@ class GatherTest {
 
     passTimeUntilSettled();
     assertThat(failures()).containsExactly("train[0].proc_agent[0]: has terminated");
+  }
+
+  @Test
+  void anAgentThatWasMissingFailsWithItsLossAlthoughItsRankHasJustRestarted() {
+    lose(0);
+    Directory directory =
+        agent -> {
+          controlPlane.publish(Events.joined(0, ProbeProc.LIFE + 1));
+          return new Location.Gone(new FailureCause.ProcLost(rank(0), "is not running"));
+        };
+
+    ask(Receivers.of(directory, Events.TRAIN, ProcMessage.AGENT_NAME, IntStream.of(0, 5)), HOUR);
+
+    assertThat(failures()).first().isEqualTo("proc train[0] was killed by signal 9");
   }
 
   @Test

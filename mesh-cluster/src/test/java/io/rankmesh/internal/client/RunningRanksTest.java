@@ -72,6 +72,7 @@ class RunningRanksTest {
             RUNNING.status(),
             RUNNING.labels(),
             List.of(),
+            List.of(),
             RUNNING.procs(),
             List.of(),
             RUNNING.problems(),

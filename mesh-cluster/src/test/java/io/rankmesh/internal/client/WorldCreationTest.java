@@ -79,6 +79,7 @@ class WorldCreationTest {
             List.of(),
             List.of(),
             List.of(),
+            List.of(),
             WorldProblems.none(),
             world.recovery() instanceof Recovery.Respawn,
             Duration.ZERO,

@@ -38,7 +38,7 @@ public final class Measures {
     };
   }
 
-  private static String bytes(double bytes) {
+  static String bytes(double bytes) {
     double value = bytes;
     String unit = "B";
     for (int i = 0; i < BYTE_UNITS.length && value >= 1000; i++) {

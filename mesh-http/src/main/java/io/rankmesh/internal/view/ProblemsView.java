@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param omitted the number of failed ranks that are not listed
  * @param withoutHost the lost ranks whose host is gone, and that will restart on another host
  * @param hostProblems the hosts that do not respond, are loading, can't start or stop ranks or hold
- *     up moves, with the remedies
+ *     up moves, and the ranks that have no place, with the remedies
  * @param keptUntil when the world is evicted or removed
  */
 public record ProblemsView(
@@ -123,6 +123,7 @@ public record ProblemsView(
                     || cause instanceof WorldCause.BrokenHost
                     || cause instanceof WorldCause.Loading
                     || cause instanceof WorldCause.MoveDelayed
+                    || cause instanceof WorldCause.Unplaced
                     || cause instanceof WorldCause.CannotStart
                     || cause instanceof WorldCause.CannotStop)
         .map(Object::toString)

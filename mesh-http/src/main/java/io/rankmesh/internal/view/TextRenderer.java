@@ -63,8 +63,10 @@ public final class TextRenderer {
             heading(world, now),
             ProblemsText.LOCAL.of(world),
             world.ending().map(ending -> ending(world, ending)).orElse(""),
-            hosts(world),
-            ranks(details),
+            details
+                .service()
+                .map(ServiceText::of)
+                .orElseGet(() -> Words.blocks(List.of(hosts(world), ranks(details)))),
             stderr(details)));
   }
 

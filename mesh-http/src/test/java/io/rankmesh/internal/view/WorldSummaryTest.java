@@ -66,7 +66,7 @@ class WorldSummaryTest {
                 .concat("'labels':{'gpu':'h1'}},")
                 .concat("{'proc':'train[1]','rank':1,'health':'EXITED',")
                 .concat("'cause':'exited with code 3','stderr':['no license','\\u001B[31mbye'],")
-                .concat("'pid':12,'node':'" + Scenes.NODE + "','labels':{}}]}")
+                .concat("'pid':12,'node':'" + Scenes.NODE + "','labels':{}}],'service':null}")
                 .replace('\'', '"'));
   }
 

@@ -62,6 +62,7 @@ public final class CachedWorld {
             List.of(),
             List.of(),
             List.of(),
+            List.of(),
             WorldProblems.none(),
             false,
             Duration.ZERO,
@@ -134,7 +135,7 @@ public final class CachedWorld {
   }
 
   CachedWorld with(WorldSnapshot status) {
-    WorldSnapshot next = status.with(List.of(), List.of(), List.of()).with(status.problems());
+    WorldSnapshot next = status.withoutParts();
     return new CachedWorld(next, ranks, notAlive, started, end);
   }
 

@@ -128,6 +128,8 @@ public record WorldDiff(CachedWorld before, CachedWorld after, RankSet ranks) {
       return Optional.empty();
     } else if (status instanceof WorldStatus.Live) {
       return Optional.of(new WorldEvent.Live(id));
+    } else if (status instanceof WorldStatus.Degraded) {
+      return Optional.of(new WorldEvent.Degraded(id));
     } else if (status instanceof WorldStatus.Updating) {
       return Optional.of(new WorldEvent.Updating(id));
     } else if (status instanceof WorldStatus.Completed) {

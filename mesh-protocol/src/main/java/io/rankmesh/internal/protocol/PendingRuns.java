@@ -30,11 +30,6 @@ public final class PendingRuns {
     return run.equals(new PendingRanks(run.first(), run.count(), WAITING));
   }
 
-  /** Returns whether these ranks have no process, because the control plane has found no host. */
-  public static boolean awaitHost(PendingRanks run) {
-    return run.activity().equals(WAITING);
-  }
-
   /**
    * Adds a rank. The ranks that were skipped count as untouched.
    *

@@ -29,11 +29,6 @@ public record ServiceLayout(Shape shape, Optional<String> replicas) {
     return replicas.map(dimension -> service.with(REPLICAS_LABEL, dimension)).orElse(service);
   }
 
-  /** Returns the largest number of hosts over which the ranks spread. */
-  public int maxHosts() {
-    return replicas.isPresent() ? shape.size() : shape.dimensions().get(0).size();
-  }
-
   /** Returns the shape that has one rank for each shard. */
   public Shape shards() {
     return replicas.map(shape::without).orElse(shape);
@@ -58,7 +53,8 @@ public record ServiceLayout(Shape shape, Optional<String> replicas) {
     return ranksOf(shardOf(rank)).filter(other -> other != rank);
   }
 
-  private int replicaCount() {
+  /** Returns the number of ranks in each shard. */
+  public int replicaCount() {
     for (Shape.Dimension dimension : shape.dimensions()) {
       if (holdsReplicas(dimension)) {
         return dimension.size();

@@ -13,6 +13,7 @@ import java.util.Set;
  *
  * @param layout what the host has declared
  * @param leaveTimeout present if the declaration has a preparation
+ * @param rankBytes the memory that the host has declared for a rank; 0 if it has not
  * @param plan the latest {@link HostMessage.ServicePlan} that the host has followed
  * @param isReady whether a {@link HostMessage.ServicePlan} has ever called the host ready
  * @param prepared the ranks whose prepared values wait for their members
@@ -25,8 +26,10 @@ import java.util.Set;
 public record ServiceReport(
     ServiceLayout layout,
     Optional<Duration> leaveTimeout,
+    long rankBytes,
     PlanId plan,
     boolean isReady,
+    Loads loads,
     Set<Integer> prepared,
     Set<Integer> serving,
     boolean isSettling,
@@ -45,6 +48,20 @@ public record ServiceReport(
   }
 
   /**
+   * The progress of the host's loads.
+   *
+   * @param held the ranks that take memory on the host, from the start of their load until their
+   *     value is closed
+   * @param queued the ranks whose preparations have not begun
+   * @param overdue the ranks whose preparations have run for longer than they should
+   * @param hasFinishedAny whether any rank has ever been prepared or has served on the host
+   */
+  public record Loads(
+      Set<Integer> held, Set<Integer> queued, Set<Integer> overdue, boolean hasFinishedAny) {
+    public static final Loads NONE = new Loads(Set.of(), Set.of(), Set.of(), false);
+  }
+
+  /**
    * The ranks that could not be prepared or started on the host, wherever they are now.
    *
    * @param error the latest error
@@ -54,6 +71,23 @@ public record ServiceReport(
   public record FailedStarts(
       Set<Integer> ranks, String error, boolean hasCausedOutage, boolean isBackingOff) {
     public static final FailedStarts NONE = new FailedStarts(Set.of(), "", false, false);
+  }
+
+  /** Returns the report of a host that has declared this layout, and has done nothing else. */
+  public static ServiceReport empty(ServiceLayout layout) {
+    return new ServiceReport(
+        layout,
+        Optional.empty(),
+        0,
+        PlanId.NONE,
+        false,
+        Loads.NONE,
+        Set.of(),
+        Set.of(),
+        false,
+        Set.of(),
+        FailedStarts.NONE,
+        Map.of());
   }
 
   public boolean hasPreparation() {

@@ -79,6 +79,20 @@ public final class Settings {
         "in " + min + ".." + max + " bytes");
   }
 
+  /** Returns a size in bytes, which may be given as a share of {@code whole}, such as 75%. */
+  public long bytesOrPercent(String key, long whole) {
+    if (!text(key).endsWith("%")) {
+      return bytes(key, 0, Long.MAX_VALUE);
+    }
+    String share =
+        checked(
+            key,
+            section::getString,
+            text -> text.matches("(100|[1-9]?[0-9]) ?%"),
+            "a whole number from 0% to 100%, or a size");
+    return whole / 100 * Integer.parseInt(share.replace("%", "").strip());
+  }
+
   /** Returns a string, which may be empty. */
   public String text(String key) {
     return checked(key, section::getString, value -> true, "a string");

@@ -1,23 +1,17 @@
 package io.rankmesh.internal.telemetry;
 
+import io.rankmesh.admin.MemberState;
+import io.rankmesh.admin.ShardHealth;
 import io.rankmesh.topology.WorldId;
 
 /** A service as one node sees it now. Its methods are thread-safe, and send no message. */
 public interface ObservedService {
-  /** What the member on a rank does, according to the control plane's latest report. */
-  enum MemberState {
-    SERVING,
-    LOADING,
-    /** The member keeps failing to start, or is stuck while it should stop. */
-    FAILING,
-    /** Its rank is not running, or its node is unreachable. */
-    MISSING
-  }
-
   WorldId id();
 
   /** Returns the number of ranks. */
   int size();
+
+  int countShards(ShardHealth health);
 
   MemberState state(int rank);
 

@@ -10,6 +10,7 @@ import io.rankmesh.internal.diagnostics.WorldStacks;
 import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
 import io.rankmesh.internal.protocol.FindPortReply;
 import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.HostResources;
 import io.rankmesh.internal.protocol.OutputBatch;
 import io.rankmesh.internal.protocol.OutputSelection;
 import io.rankmesh.internal.protocol.ServiceReport;
@@ -74,6 +75,7 @@ public sealed interface HostMessage extends ProtocolMessage {
       HostNode host,
       List<ProcIncarnations> procs,
       Optional<String> fault,
+      HostResources resources,
       Map<WorldId, ServiceReport> services,
       boolean awaitsDownedHosts,
       boolean isStopped)

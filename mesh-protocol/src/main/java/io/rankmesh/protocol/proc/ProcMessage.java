@@ -3,7 +3,7 @@ package io.rankmesh.protocol.proc;
 import akka.actor.typed.ActorRef;
 import akka.annotation.InternalApi;
 import io.rankmesh.admin.ProcSnapshot;
-import io.rankmesh.internal.protocol.MemberState;
+import io.rankmesh.internal.protocol.EndpointState;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.OfEpoch;
@@ -98,6 +98,6 @@ public sealed interface ProcMessage extends ProtocolMessage
       Optional<String> spawnId,
       String endpoint,
       int sender,
-      ActorRef<MemberState> replyTo)
+      ActorRef<EndpointState> replyTo)
       implements ProcMessage {}
 }

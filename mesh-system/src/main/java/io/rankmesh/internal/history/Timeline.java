@@ -60,7 +60,8 @@ final class Timeline {
       entries.add(new Entry(Kind.WORLD, "ranks", now, now, rank, "completed"), CLOSE_MILLIS);
     } else if (event instanceof WorldEvent.Created created) {
       world(now, "created", "created with shape " + created.shape());
-    } else if (event instanceof WorldEvent.Live && isRecovering) {
+    } else if (isRecovering
+        && (event instanceof WorldEvent.Live || event instanceof WorldEvent.Degraded)) {
       isRecovering = false;
       world(now, "recovered", "recovered");
     } else if (event instanceof WorldEvent.Completed) {

@@ -7,7 +7,7 @@ import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.ProcSetup;
-import io.rankmesh.internal.protocol.MemberState;
+import io.rankmesh.internal.protocol.EndpointState;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcMessage.FindMember;
@@ -33,7 +33,7 @@ public final class Rendezvous {
   private final ProcMessaging proc;
   private final ActorId actor;
   private final Optional<String> spawnId;
-  private final Map<String, Function<FindMember, MemberState>> endpoints =
+  private final Map<String, Function<FindMember, EndpointState>> endpoints =
       new ConcurrentHashMap<>();
   private final Set<Runnable> atEnd = ConcurrentHashMap.newKeySet();
   private volatile boolean hasEnded;
@@ -67,7 +67,7 @@ public final class Rendezvous {
    * @return closes the endpoint
    * @throws IllegalStateException if the actor has used the name before
    */
-  public Runnable open(String name, Function<FindMember, MemberState> answer, Runnable onEnd) {
+  public Runnable open(String name, Function<FindMember, EndpointState> answer, Runnable onEnd) {
     if (endpoints.putIfAbsent(name, answer) != null) {
       throw new IllegalStateException(
           actor + ": has already opened a communicator " + name + "; choose another name");
@@ -76,16 +76,16 @@ public final class Rendezvous {
     if (hasEnded) {
       end();
     }
-    MemberState closed = new MemberState.Gone(actor + " has closed its communicator", false);
+    EndpointState closed = new EndpointState.Gone(actor + " has closed its communicator", false);
     return () -> {
       atEnd.remove(onEnd);
       endpoints.put(name, request -> closed);
     };
   }
 
-  public MemberState answer(FindMember request) {
+  public EndpointState answer(FindMember request) {
     return endpoints
-        .getOrDefault(request.endpoint(), early -> new MemberState.NotOpen())
+        .getOrDefault(request.endpoint(), early -> new EndpointState.NotOpen())
         .apply(request);
   }
 
@@ -105,12 +105,12 @@ public final class Rendezvous {
    * @return fails with {@link io.rankmesh.actor.UndeliverableException} if the proc is lost or
    *     can't be reached
    */
-  public CompletableFuture<MemberState> find(int rank, String endpoint) {
-    CompletableFuture<MemberState> state = new CompletableFuture<>();
+  public CompletableFuture<EndpointState> find(int rank, String endpoint) {
+    CompletableFuture<EndpointState> state = new CompletableFuture<>();
     ReplyRefs refs = Router.get(system).replies();
     String replyTo = refs.newName();
     Consumer<Object> handler =
-        reply -> state.completeAsync(() -> (MemberState) reply, MeshProps.executor(system));
+        reply -> state.completeAsync(() -> (EndpointState) reply, MeshProps.executor(system));
     Runnable forget = () -> refs.close(replyTo, handler);
     refs.open(replyTo, handler);
     Futures.always(state, forget);
@@ -121,7 +121,7 @@ public final class Rendezvous {
   }
 
   private void send(
-      ProcId to, FindMember request, CompletableFuture<MemberState> state, Runnable forget) {
+      ProcId to, FindMember request, CompletableFuture<EndpointState> state, Runnable forget) {
     if (hasEnded || state.isDone()) {
       forget.run();
       return;

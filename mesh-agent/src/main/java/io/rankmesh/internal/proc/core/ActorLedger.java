@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.actor.Status;
 import io.rankmesh.admin.ActorInfo;
-import io.rankmesh.internal.protocol.MemberState;
+import io.rankmesh.internal.protocol.EndpointState;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.ProcMessage;
@@ -235,13 +235,13 @@ public final class ActorLedger {
   }
 
   /** Returns why an actor of a spawn is not running. */
-  public MemberState absence(ActorId actor, Optional<String> spawnId) {
+  public EndpointState absence(ActorId actor, Optional<String> spawnId) {
     Entry entry = ended.get(actor);
     if (entry == null || !spawnId.equals(entry.origin.spawnId())) {
-      return new MemberState.NotSpawned();
+      return new EndpointState.NotSpawned();
     }
     String how = entry.failure.map("failed: "::concat).orElse("stopped: " + entry.stopReason);
-    return new MemberState.Gone(actor + " has " + how, entry.failure.isPresent());
+    return new EndpointState.Gone(actor + " has " + how, entry.failure.isPresent());
   }
 
   /** Returns the running actors, ordered by name. */

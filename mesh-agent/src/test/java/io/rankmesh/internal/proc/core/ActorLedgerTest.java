@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.actor.Status;
 import io.rankmesh.internal.proc.core.ActorLedger.Origin;
-import io.rankmesh.internal.protocol.MemberState;
+import io.rankmesh.internal.protocol.EndpointState;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.ResourceMessage.ResourceName;
@@ -44,8 +44,8 @@ class ActorLedgerTest {
     ledger.terminated(A, true, "broken", T0);
 
     assertThat(ledger.absence(A, Optional.of("me")))
-        .isEqualTo(new MemberState.Gone("train[3].a[0] has failed: broken", true));
-    assertThat(ledger.absence(A, Optional.of("other"))).isEqualTo(new MemberState.NotSpawned());
+        .isEqualTo(new EndpointState.Gone("train[3].a[0] has failed: broken", true));
+    assertThat(ledger.absence(A, Optional.of("other"))).isEqualTo(new EndpointState.NotSpawned());
   }
 
   @Test

@@ -17,7 +17,7 @@ import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.proc.addressing.ActorPorts;
 import io.rankmesh.internal.proc.addressing.Rendezvous;
-import io.rankmesh.internal.protocol.MemberState;
+import io.rankmesh.internal.protocol.EndpointState;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.proc.ProcMessage.FindMember;
@@ -180,16 +180,16 @@ final class Peers implements Connections.Receiver {
     return wasReturned && (isOverdue || !Route.isOutage(failure));
   }
 
-  private MemberState answer(FindMember request) {
+  private EndpointState answer(FindMember request) {
     Fault disconnection = route(request.sender()).disconnection;
     if (disconnection != null) {
-      return new MemberState.Gone(disconnection.text(), true);
+      return new EndpointState.Gone(disconnection.text(), true);
     }
     try {
       Location own = location(!request.replyTo().path().address().hasLocalScope());
-      return new MemberState.Open(own.address(), own.id());
+      return new EndpointState.Open(own.address(), own.id());
     } catch (MeshException e) {
-      return new MemberState.Gone(Throwables.message(e), true);
+      return new EndpointState.Gone(Throwables.message(e), true);
     }
   }
 
@@ -301,11 +301,11 @@ final class Peers implements Connections.Receiver {
                     AwakeClock.since(sinceNanos).compareTo(connections.timeout()) > 0;
                 if (closed.isDone()) {
                   settle(stopped());
-                } else if (state instanceof MemberState.Open open) {
+                } else if (state instanceof EndpointState.Open open) {
                   settle(new Location(open.address(), open.endpoint()));
-                } else if (state instanceof MemberState.Gone || (state != null && hasSent)) {
+                } else if (state instanceof EndpointState.Gone || (state != null && hasSent)) {
                   settle(gone(state));
-                } else if (state instanceof MemberState.NotSpawned && isOverdue) {
+                } else if (state instanceof EndpointState.NotSpawned && isOverdue) {
                   settle(
                       lost(
                           spawn.meshName() + " was not spawned within mesh.link.delivery-timeout"));
@@ -328,11 +328,11 @@ final class Peers implements Connections.Receiver {
           && undeliverable.returned().get(0).cause() instanceof FailureCause.NodeUnreachable;
     }
 
-    private CompletableFuture<MemberState> find() {
+    private CompletableFuture<EndpointState> find() {
       return rendezvous
           .map(own -> own.find(rank, name))
           .orElseGet(
-              () -> completedFuture(new MemberState.Gone(self + " is not part of a mesh", true)));
+              () -> completedFuture(new EndpointState.Gone(self + " is not part of a mesh", true)));
     }
 
     /**
@@ -353,9 +353,9 @@ final class Peers implements Connections.Receiver {
       return explanation;
     }
 
-    private Loss why(TransferException failure, MemberState state) {
+    private Loss why(TransferException failure, EndpointState state) {
       if (failure.kind() == TransferException.Kind.DISCONNECTED
-          && state instanceof MemberState.Open open
+          && state instanceof EndpointState.Open open
           && open.endpoint() == peerId.get()) {
         Fault fault = Fault.unreachable(proc, self, Throwables.message(failure));
         disconnection = fault;
@@ -364,8 +364,8 @@ final class Peers implements Connections.Receiver {
       return gone(state);
     }
 
-    private Loss gone(MemberState state) {
-      return state instanceof MemberState.Gone gone
+    private Loss gone(EndpointState state) {
+      return state instanceof EndpointState.Gone gone
           ? new Loss(Fault.lost(proc, gone.cause()), !gone.isFailure())
           : restarted();
     }

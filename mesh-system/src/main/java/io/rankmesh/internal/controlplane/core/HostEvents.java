@@ -145,8 +145,11 @@ public record HostEvents(
     if (!isKnownHost(node)) {
       return takeover.isClusterKnown();
     }
-    state.hosts().leaving(node);
-    state.hosts().on(node).ifPresent(state::hostUnusable);
+    if (!state.hosts().isLeaving(node)) {
+      state.hosts().leaving(node);
+      state.hosts().on(node).ifPresent(state::hostUnusable);
+      state.hostUsable(); // a service without ranks on the host must stop counting on it
+    }
     return takeover.isOver() && !state.hosts().on(node).map(services::gainsByWaiting).orElse(false);
   }
 

@@ -3,8 +3,8 @@ package io.rankmesh.internal.controlplane.core;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.WaitReason;
 import io.rankmesh.admin.WorldCause.MoveDelayed;
-import io.rankmesh.admin.WorldCause.MoveDelayed.Reason;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.protocol.WorldRecord;
@@ -52,7 +52,7 @@ class ConfirmationsTest {
   }
 
   private static MoveDelayed waitsFor(String node) {
-    return new MoveDelayed(RankSet.range(0, 1), Reason.UNCONFIRMED, Optional.of(node));
+    return new MoveDelayed(RankSet.range(0, 1), WaitReason.UNCONFIRMED, Optional.of(node));
   }
 
   @ParameterizedTest

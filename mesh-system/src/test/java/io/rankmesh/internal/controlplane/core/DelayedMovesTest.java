@@ -3,8 +3,8 @@ package io.rankmesh.internal.controlplane.core;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.WaitReason;
 import io.rankmesh.admin.WorldCause.MoveDelayed;
-import io.rankmesh.admin.WorldCause.MoveDelayed.Reason;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
@@ -32,7 +32,8 @@ class DelayedMovesTest {
     scene.leaves("control");
     join("b");
     assertThat(hosts.delays())
-        .containsExactly(new MoveDelayed(FIRST_RANK, Reason.NODE_LEAVING, Optional.of("control")));
+        .containsExactly(
+            new MoveDelayed(FIRST_RANK, WaitReason.NODE_LEAVING, Optional.of("control")));
 
     scene.removed("control");
     hosts.obey();
@@ -73,11 +74,11 @@ class DelayedMovesTest {
   @Test
   void aRebalanceWaitsAfterAJoin() {
     join("a");
-    scene.effectsOf(core -> core.services().moves().postpone());
+    hosts.doesTimePass = false;
     join("b");
 
     assertThat(hosts.delays())
-        .containsExactly(new MoveDelayed(FIRST_RANK, Reason.NODE_JOINED, Optional.empty()));
+        .containsExactly(new MoveDelayed(FIRST_RANK, WaitReason.NODE_JOINED, Optional.empty()));
   }
 
   @Test
@@ -86,7 +87,8 @@ class DelayedMovesTest {
     hosts.isAboutToLeave("a");
 
     assertThat(hosts.delays())
-        .containsExactly(new MoveDelayed(RankSet.range(0, 2), Reason.NO_HOST, Optional.empty()));
+        .containsExactly(
+            new MoveDelayed(RankSet.range(0, 2), WaitReason.NO_HOST, Optional.empty()));
   }
 
   @Test
@@ -96,11 +98,8 @@ class DelayedMovesTest {
     scene.restart(TRAIN, 0);
     hosts.obey();
     assertThat(hosts.delays())
-        .containsExactly(new MoveDelayed(FIRST_RANK, Reason.NO_HOST, Optional.empty()));
-
-    join("b");
-    assertThat(hosts.delays())
-        .containsExactly(new MoveDelayed(FIRST_RANK, Reason.HOST_UNREACHABLE, Optional.of("a")));
+        .containsExactly(
+            new MoveDelayed(FIRST_RANK, WaitReason.HOST_UNREACHABLE, Optional.of("a")));
   }
 
   @Test
@@ -108,10 +107,9 @@ class DelayedMovesTest {
     services = Map.of(TRAIN, Shape.parse("part=8"));
     join("a");
     hosts.isSlow = (node, rank) -> !node.equals("a");
-    scene.effectsOf(core -> core.services().moves().postpone());
+    hosts.doesTimePass = false;
     join("b", "c", "d");
-    scene.effectsOf(core -> core.services().moves().resume());
-    hosts.obey();
+    hosts.calmDown();
 
     assertThat(hosts.delays())
         .map(MoveDelayed.class::cast)
@@ -129,6 +127,6 @@ class DelayedMovesTest {
     hosts.obey();
 
     assertThat(hosts.delays())
-        .containsExactly(new MoveDelayed(FIRST_RANK, Reason.LAST_REPLICA, Optional.empty()));
+        .containsExactly(new MoveDelayed(FIRST_RANK, WaitReason.LAST_REPLICA, Optional.empty()));
   }
 }

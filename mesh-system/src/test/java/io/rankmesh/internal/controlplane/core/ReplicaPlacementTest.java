@@ -3,13 +3,22 @@ package io.rankmesh.internal.controlplane.core;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.ServiceStatus;
+import io.rankmesh.admin.ShardHealth;
+import io.rankmesh.admin.WaitReason;
+import io.rankmesh.admin.WorldCause;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.protocol.Change.Progress;
 import io.rankmesh.internal.protocol.ChangeReply;
-import io.rankmesh.internal.protocol.ServiceLayout;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where the replicas of a service run, and when they may stop. Hosts are named by letters. */
 class ReplicaPlacementTest {
-  private static final Optional<String> REPLICA = Optional.of("replica");
 
   private final Scene scene = new Scene();
   private final ServiceHosts hosts = new ServiceHosts(scene);
@@ -37,18 +45,32 @@ class ReplicaPlacementTest {
     hosts.obey();
   }
 
+  private List<ServiceStatus.Shard> shards() {
+    return scene.snapshot(TRAIN).service().orElseThrow().shards();
+  }
+
+  /**
+   * Checks that each shard has as many replicas as the nodes allow, and that the nodes are even.
+   */
   private void assertSpreadOver(String nodes) {
-    String placed = hosts.layout();
-    ServiceLayout layout = new ServiceLayout(shape, REPLICA);
-    for (int shard = 0; shard < layout.shards().size(); shard++) {
-      List<Character> on = layout.ranksOf(shard).mapToObj(placed::charAt).toList();
-      assertThat(on.stream().distinct()).as(placed).hasSize(Math.min(on.size(), nodes.length()));
+    for (ServiceStatus.Shard shard : shards()) {
+      assertThat(shard.replicas().stream().flatMap(replica -> replica.node().stream()))
+          .as(hosts.layout())
+          .doesNotHaveDuplicates()
+          .hasSize(Math.min(shard.replicas().size(), nodes.length()));
     }
-    var loads =
-        nodes.chars().mapToLong(node -> placed.chars().filter(each -> each == node).count());
-    assertThat(loads.summaryStatistics())
-        .as(placed)
-        .matches(all -> all.getMax() - all.getMin() <= 1 && all.getSum() == shape.size());
+    assertThat(Stream.of(nodes.split("")).mapToLong(hosts::ranksOn).summaryStatistics())
+        .as(hosts.layout())
+        .matches(all -> all.getMax() - all.getMin() <= 1);
+  }
+
+  private void assertInDifferentZones() {
+    for (ServiceStatus.Shard shard : shards()) {
+      assertThat(shard.replicas())
+          .as(hosts.layout())
+          .map(replica -> replica.zone().orElseThrow())
+          .doesNotHaveDuplicates();
+    }
   }
 
   @ParameterizedTest
@@ -70,7 +92,7 @@ class ReplicaPlacementTest {
     join("1", nodes.split(""));
 
     assertSpreadOver(nodes);
-    assertThat(hosts.starts).isEqualTo(shape.size());
+    assertThat(hosts.starts).isEqualTo(hosts.layout().length());
   }
 
   @ParameterizedTest
@@ -101,7 +123,7 @@ class ReplicaPlacementTest {
 
   @Test
   void aBrokenReleaseGetsNoSecondTry() {
-    join("1", "a");
+    join("1", "a", "b");
     hosts.fails = (node, rank) -> node.equals("x");
     join("2", "x");
     hosts.starts = 0;
@@ -109,7 +131,7 @@ class ReplicaPlacementTest {
     hosts.isBackingOff = false;
     hosts.obey();
 
-    assertThat(hosts.layout()).isEqualTo("aaaaaa");
+    assertSpreadOver("ab");
     assertThat(hosts.starts).isZero();
   }
 
@@ -117,16 +139,16 @@ class ReplicaPlacementTest {
   @DisplayName("SA-35: a leaving host keeps one replica of each shard until the other one serves")
   void aLeavingHostStopsOneReplicaAtATime() {
     join("1", "a");
-    scene.effectsOf(core -> core.services().moves().postpone());
-    isSlow("b");
-    join("1", "b");
-
+    hosts.doesTimePass = false;
+    isSlow("x");
+    join("2", "x");
     assertThat(hosts.isAboutToLeave("a")).isFalse();
-    assertThat(hosts.layout()).isEqualTo("bababa");
-    isSlow("");
+    assertThat(hosts.layout()).isEqualTo("axaxax");
 
-    assertThat(hosts.layout()).isEqualTo("bbbbbb");
-    assertThat(hosts.isAboutToLeave("a")).isTrue();
+    isSlow("");
+    hosts.shutDown("a");
+    assertThat(hosts.layout()).isEqualTo("xxx");
+    assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Degraded());
   }
 
   @Test
@@ -184,8 +206,8 @@ class ReplicaPlacementTest {
   void aReleaseThatMendsAFailingReplicaBecomesReady() {
     shape = Shape.parse("replica=2");
     hosts.hasPreparation = true;
-    hosts.fails = (node, rank) -> node.equals("a") && rank == 1;
-    join("1", "a");
+    hosts.fails = (node, rank) -> node.equals("b");
+    join("1", "a", "b");
 
     join("2", "x");
 
@@ -201,7 +223,132 @@ class ReplicaPlacementTest {
     hosts.hasReplicas = "a"::equals;
     join("1", "b");
 
-    assertThat(hosts.layout()).isEqualTo("aaaaaa");
+    assertThat(hosts.layout()).isEqualTo("aaa");
     assertThat(hosts.isReady("b", TRAIN)).isFalse();
+  }
+
+  @Test
+  @DisplayName("SA-35: a single node runs one replica of each shard, and is ready without a delay")
+  void aSingleNodeRunsOneReplica() {
+    hosts.hasPreparation = true;
+    hosts.doesTimePass = false;
+
+    join("1", "a");
+
+    assertThat(hosts.layout()).isEqualTo("aaa");
+    assertThat(hosts.isReady("a", TRAIN)).isTrue();
+    assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Degraded());
+    assertThat(scene.cachedWorld().summary().problems().others())
+        .containsExactly(
+            new WorldCause.Unplaced(
+                RankSet.of(List.of(1, 3, 5)), WaitReason.REPLICA_ON_HOST, false));
+  }
+
+  @Test
+  void aRestartOfAllRanksSkipsThoseWithoutAPlace() {
+    join("1", "a");
+    hosts.starts = 0;
+
+    ChangeReply restart = scene.restart(TRAIN, IntStream.range(0, 6).toArray());
+    hosts.obey();
+
+    assertThat(scene.progress(restart)).isInstanceOf(Progress.Reached.class);
+    assertThat(hosts.starts).isEqualTo(3);
+    assertThat(scene.restart(TRAIN, 1)).isInstanceOf(ChangeReply.Refused.class);
+  }
+
+  @Test
+  @DisplayName("SA-35: if a node leaves and all others have its shards, nothing is loaded")
+  void noNodeTakesASecondCopy() {
+    shape = Shape.parse("shard=2,replica=3");
+    hosts.hasPreparation = true;
+    join("1", "a", "b", "c");
+    hosts.loads = 0;
+
+    hosts.shutDown("c");
+
+    assertThat(hosts.loads).isZero();
+    assertThat(shards()).allMatch(shard -> shard.health() == ShardHealth.UNDER_REPLICATED);
+    assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Degraded());
+  }
+
+  @Test
+  void replicasWithoutAPlaceOutlastATakeover() {
+    join("1", "a", "b");
+    hosts.remove("b");
+
+    scene.movesControlPlane();
+    scene.takeoverTimesOut();
+    hosts.declare("a", Map.of(TRAIN, shape));
+    hosts.obey();
+    assertThat(scene.snapshot(TRAIN).problems().others())
+        .hasAtLeastOneElementOfType(WorldCause.Unplaced.class);
+
+    join("1", "c");
+    assertThat(hosts.ranksOn("c")).isEqualTo(3);
+  }
+
+  @Test
+  @DisplayName("SA-35: ranks that are tried again on new nodes never join their other replica")
+  void aRetryKeepsReplicasApart() {
+    join("1", "a", "b", "c");
+    hosts.fails = (node, rank) -> "de".contains(node);
+    join("1", "d");
+    join("1", "e");
+    Set<String> layouts = new HashSet<>();
+    hosts.isSlow =
+        (node, rank) -> {
+          layouts.add(hosts.layout()); // at each report of a host
+          return false;
+        };
+
+    hosts.fails = (node, rank) -> false;
+    hosts.isBackingOff = false;
+    hosts.obey();
+
+    assertThat(layouts)
+        .hasSizeGreaterThan(1)
+        .noneMatch(it -> it.length() == 6 && it.matches("(..)*(.)\\2(..)*"));
+    assertSpreadOver("abcde");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1122", "1212", "1221", "112233", "123123", "121323", "11123"})
+  @DisplayName("SA-39: the replicas of a shard start in different zones, in any order of the nodes")
+  void startInDifferentZones(String zones) {
+    shape = Shape.parse("shard=12,replica=2");
+    hosts.zone = node -> Optional.of("zone" + zones.charAt(node.charAt(0) - 'a'));
+    String nodes = "abcdef".substring(0, zones.length());
+
+    join("1", nodes.split(""));
+
+    assertInDifferentZones();
+    assertThat(hosts.loads).isEqualTo(24);
+  }
+
+  @Test
+  @DisplayName("SA-39: replicas share a zone rather than stay away, and part when they can")
+  void shareAZoneOnlyWhileThereIsNoOther() {
+    hosts.zone = node -> Optional.of("ab".contains(node) ? "east" : "west");
+    join("1", "a", "b");
+    assertSpreadOver("ab");
+
+    join("1", "c");
+    assertInDifferentZones();
+    assertThat(hosts.ranksOn("c")).isEqualTo(3);
+  }
+
+  @Test
+  @DisplayName("SA-40: while nodes are joining, a new service starts one replica of each shard")
+  void furtherReplicasWaitForTheLastNode() {
+    hosts.doesTimePass = false;
+    join("1", "a", "b");
+    join("1", "c");
+    assertThat(hosts.starts).isEqualTo(3);
+    assertThat(hosts.isReady("c", TRAIN)).isFalse();
+
+    hosts.calmDown();
+    assertSpreadOver("abc");
+    assertThat(hosts.starts).isEqualTo(6);
   }
 }

@@ -6,6 +6,7 @@ import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.HostResources;
 import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.internal.protocol.ServiceReport;
 import io.rankmesh.internal.protocol.ServiceReport.FailedStarts;
@@ -26,7 +27,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongBiFunction;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -44,6 +48,8 @@ final class ServiceHosts {
   private final Map<ProcId, String> running = new HashMap<>();
   private final Map<String, Map<WorldId, ServiceReport>> reported = new HashMap<>();
   private final Map<ProcId, String> blocked = new HashMap<>();
+  private final Set<List<?>> provenHosts = new HashSet<>();
+  private boolean isPostponed;
 
   Predicate<String> hasReplicas = node -> false;
 
@@ -57,7 +63,23 @@ final class ServiceHosts {
   BiPredicate<String, Integer> isSlow = (node, rank) -> false;
   BiPredicate<String, Integer> fails = (node, rank) -> false;
   Set<ProcId> stuck = Set.of();
+  Function<String, Optional<String>> zone = node -> Optional.empty();
+  ToLongFunction<String> capacity = node -> 0;
+  ToLongBiFunction<String, WorldId> rankBytes = (node, service) -> 0;
+
+  /** Selects the slow loads that have not even begun. */
+  BiPredicate<String, Integer> isQueued = (node, rank) -> false;
+
+  /** Selects the hosts whose slow loads are overdue. */
+  Predicate<String> isOverdue = node -> false;
+
+  /** Whether the delay of a rebalance passes whenever nothing else happens. */
+  boolean doesTimePass = true;
+
   int starts;
+
+  /** How many loads have begun, for members or ahead of a move. */
+  int loads;
 
   ServiceHosts(Scene scene) {
     this.scene = scene;
@@ -65,7 +87,9 @@ final class ServiceHosts {
 
   void declare(String node, Map<WorldId, Shape> services, ProcIncarnation... leftovers) {
     declared.put(node, services);
+    Map<WorldId, ServiceReport> before = reported.getOrDefault(node, Map.of());
     reported.put(node, reports(node));
+    countLoads(node, before);
     HostNode host = Given.poolHost(node);
     List<ProcIncarnations> procs = ProcIncarnations.of(List.of(leftovers));
     scene.effectsOf(
@@ -74,8 +98,34 @@ final class ServiceHosts {
           core.services()
               .announced(
                   new HostMessage.Announcement(
-                      host, procs, Optional.empty(), reported.get(node), awaitsDownedHosts, false));
+                      host,
+                      procs,
+                      Optional.empty(),
+                      new HostResources(zone.apply(node), capacity.applyAsLong(node)),
+                      reported.get(node),
+                      awaitsDownedHosts,
+                      false));
         });
+  }
+
+  /** Also checks that the ranks of a host fit into its capacity. */
+  private void countLoads(String node, Map<WorldId, ServiceReport> before) {
+    long used = 0;
+    for (WorldId id : declared.get(node).keySet()) {
+      ServiceReport report = reported.get(node).get(id);
+      Set<Integer> old = before.containsKey(id) ? before.get(id).loads().held() : Set.of();
+      loads += (int) report.loads().held().stream().filter(rank -> !old.contains(rank)).count();
+      used += report.loads().held().size() * report.rankBytes();
+    }
+    assertThat(used).as("the memory of %s", node).isLessThanOrEqualTo(capacity.applyAsLong(node));
+  }
+
+  /** Lets the delay of a rebalance pass. */
+  void calmDown() {
+    isPostponed = false;
+    scene.effectsOf(
+        core -> core.deadlineExpired(new Effect.Deadline.Rebalance(WorldId.SYSTEM), scene.now));
+    obey();
   }
 
   void join(Map<WorldId, Shape> services, String version, String... nodes) {
@@ -85,6 +135,22 @@ final class ServiceHosts {
     }
     Stream.of(nodes).forEach(node -> declare(node, services));
     obey();
+  }
+
+  /** Adds a node as a rolling update does, which waits only until the node is ready. */
+  void joinUntilReady(Map<WorldId, Shape> services, String version, String node) {
+    doesTimePass = false;
+    join(services, version, node);
+    if (!services.keySet().stream().allMatch(service -> isReady(node, service))) {
+      calmDown();
+    }
+    assertThat(services.keySet()).allMatch(service -> isReady(node, service));
+  }
+
+  /** Shuts a node down in order, and checks that it need not wait for its leave timeout. */
+  void shutDown(String node) {
+    assertThat(isAboutToLeave(node)).as("%s may leave %s", node, layout()).isTrue();
+    leave(node);
   }
 
   /** Returns whether the node may go on with its shutdown. */
@@ -103,6 +169,7 @@ final class ServiceHosts {
 
   void remove(String node) {
     declared.remove(node);
+    running.values().removeIf(node::equals);
     scene.removed(node);
     obey();
   }
@@ -140,6 +207,9 @@ final class ServiceHosts {
       }
       assertThat(starts).as("starts, which must come to an end").isLessThan(1000);
     } while (!scene.effects().isEmpty());
+    if (isPostponed && doesTimePass) {
+      calmDown();
+    }
   }
 
   private void obey(Effect request) {
@@ -151,6 +221,8 @@ final class ServiceHosts {
     } else if (request instanceof Effect.StartDeadline timer
         && timer.deadline() instanceof Effect.Deadline.Planning) {
       scene.effectsOf(core -> core.deadlineExpired(timer.deadline(), scene.now));
+    } else if (request instanceof Effect.StartDeadline timer) {
+      isPostponed |= timer.deadline() instanceof Effect.Deadline.Rebalance;
     } else if (request instanceof Effect.TerminateProcs stop) {
       stop.procs().stream().forEach(this::stop);
     } else if (request instanceof Effect.SpawnProcs spawn) {
@@ -178,16 +250,32 @@ final class ServiceHosts {
 
   private ServiceReport report(String node, WorldId id) {
     Shape shape = declared.get(node).get(id);
+    ServiceLayout layout =
+        new ServiceLayout(
+            shape,
+            Optional.of("replica")
+                .filter(any -> hasReplicas.test(node) && shape.toString().contains("replica")));
     Set<ProcId> failures = failed.computeIfAbsent(node, first -> new HashSet<>());
     Set<Integer> prepared = new HashSet<>();
     Set<Integer> serving = new HashSet<>();
     Set<Integer> failing = new HashSet<>();
     Map<Integer, String> handlers = new HashMap<>();
+    Set<Integer> held = new HashSet<>();
+    Set<Integer> queued = new HashSet<>();
+    Set<Integer> overdue = new HashSet<>();
     for (int rank = 0; rank < shape.size(); rank++) {
       ProcId proc = id.proc(rank);
       boolean isHere = node.equals(running.get(proc));
-      boolean hasLoaded =
-          (isHere || preparing(node, id).contains(rank)) && !isSlow.test(node, rank);
+      boolean isWanted = isHere || preparing(node, id).contains(rank);
+      boolean hasLoaded = isWanted && !isSlow.test(node, rank);
+      if (isWanted && !hasLoaded && isQueued.test(node, rank)) {
+        queued.add(rank);
+      } else if (isWanted) {
+        held.add(rank);
+        if (!hasLoaded && isOverdue.test(node)) {
+          overdue.add(rank);
+        }
+      }
       if (node.equals(blocked.get(proc))) {
         handlers.put(rank, "handling Query");
       } else if (hasLoaded && fails.test(node, rank)) {
@@ -197,7 +285,7 @@ final class ServiceHosts {
         }
       } else if (hasLoaded && isHere) {
         serving.add(rank);
-        failures.remove(proc);
+        layout.ranksOf(layout.shardOf(rank)).mapToObj(id::proc).forEach(failures::remove);
       } else if (hasLoaded) {
         prepared.add(rank);
       }
@@ -207,11 +295,16 @@ final class ServiceHosts {
             .boxed()
             .filter(rank -> failures.contains(id.proc(rank)))
             .collect(Collectors.toSet());
+    if (!serving.isEmpty() || !prepared.isEmpty()) {
+      provenHosts.add(List.of(node, id));
+    }
     return new ServiceReport(
-        new ServiceLayout(shape, Optional.of("replica").filter(any -> hasReplicas.test(node))),
+        layout,
         Optional.of(Duration.ofMinutes(1)).filter(any -> hasPreparation),
+        rankBytes.applyAsLong(node, id),
         followed.getOrDefault(node, PlanId.NONE),
         isReady(node, id),
+        new ServiceReport.Loads(held, queued, overdue, provenHosts.contains(List.of(node, id))),
         prepared,
         serving,
         isSettling && !serving.isEmpty(),
@@ -234,7 +327,12 @@ final class ServiceHosts {
         || (plans.containsKey(node) && plans.get(node).ready().contains(service));
   }
 
-  /** Returns the node of each rank of all services. */
+  /** Returns how many ranks of all services run on a node. */
+  long ranksOn(String node) {
+    return running.values().stream().filter(node::equals).count();
+  }
+
+  /** Returns the node of each running rank of all services. */
   String layout() {
     return scene.snapshots().stream()
         .flatMap(world -> world.procs().stream())

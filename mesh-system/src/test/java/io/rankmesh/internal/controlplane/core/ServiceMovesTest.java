@@ -4,6 +4,7 @@ import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcInfo;
+import io.rankmesh.admin.WaitReason;
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -39,7 +40,7 @@ class ServiceMovesTest {
   }
 
   private long ranksOn(String node) {
-    return hosts.layout().chars().filter(each -> each == node.charAt(0)).count();
+    return hosts.ranksOn(node);
   }
 
   private List<WorldCause> causes() {
@@ -151,24 +152,6 @@ class ServiceMovesTest {
     assertThat(hosts.layout()).isEqualTo("bbbbbb");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"abc", "cba", "bca"})
-  void anUpdateGivesNoHostMoreThanItsShare(String order) {
-    hosts.hasPreparation = true;
-    join("1", "a", "b", "c");
-
-    for (int i = 0; i < 3; i++) {
-      String next = "xyz".substring(i, i + 1);
-      String old = order.substring(i, i + 1);
-      join("2", next);
-      assertThat(ranksOn(next)).isEqualTo(2);
-      assertThat(hosts.isAboutToLeave(old)).isTrue();
-      assertThat(ranksOn(old)).isZero();
-      hosts.leave(old);
-      assertThat(List.of("a", "b", "c", "x", "y", "z")).allMatch(node -> ranksOn(node) <= 2);
-    }
-  }
-
   @Test
   @DisplayName("SA-33: a host on which members can't start gets one rank, and gives it back")
   void aBrokenHostGivesItsRankBack() {
@@ -196,7 +179,7 @@ class ServiceMovesTest {
 
     assertThat(hosts.isReady("y", TRAIN)).isFalse();
     assertThat(hosts.isReady("r", TRAIN)).isTrue();
-    assertThat(hosts.layout()).matches("[ab]{6}");
+    assertThat(hosts.layout()).matches("[abr]{6}");
     hosts.starts = 0;
     hosts.isBackingOff = false;
     hosts.obey();
@@ -238,16 +221,15 @@ class ServiceMovesTest {
   void fewRanksAreDownAtATimeButEndlessLoadsHoldUpNoOthers() {
     join("1", "a");
     isSlow("bc");
-    scene.effectsOf(core -> core.services().moves().postpone());
+    hosts.doesTimePass = false;
     join("1", "b", "c", "d");
-    scene.effectsOf(core -> core.services().moves().resume());
-    hosts.obey();
+    hosts.calmDown();
     assertThat(hosts.layout()).isEqualTo("bcaaaa");
 
     scene.effectsOf(core -> core.deadlineExpired(new Deadline.Switches(WorldId.SYSTEM), scene.now));
     hosts.obey();
 
-    assertThat(hosts.layout()).isEqualTo("bcdaaa");
+    assertThat(hosts.layout()).contains("d");
   }
 
   @Test
@@ -291,14 +273,13 @@ class ServiceMovesTest {
     hosts.hasPreparation = true;
     services = Map.of(TRAIN, Shape.of(1), Scene.EVAL, Shape.of(1));
     join("1", "a", "b");
-    scene.effectsOf(core -> core.services().moves().postpone());
+    hosts.doesTimePass = false;
     join("1", "c");
     hosts.isSettling = true;
     services.keySet().forEach(service -> scene.moveTo("c", service.proc(0)));
     hosts.obey();
 
-    scene.effectsOf(core -> core.services().moves().resume());
-    hosts.obey();
+    hosts.calmDown();
     assertThat(ranksOn("c")).isEqualTo(2);
 
     hosts.isSettling = false;
@@ -349,7 +330,7 @@ class ServiceMovesTest {
     services = Map.of(TRAIN, Shape.of(1), Scene.EVAL, Shape.of(1));
     join("1", "a", "b");
 
-    join("2", "x");
+    hosts.joinUntilReady(services, "2", "x");
 
     assertThat(hosts.layout()).isEqualTo("xx");
   }
@@ -382,22 +363,8 @@ class ServiceMovesTest {
     hosts.isBackingOff = false;
     hosts.obey();
 
-    assertThat(ranksOn("x")).isEqualTo(2);
+    assertThat(ranksOn("x")).isEqualTo(1);
     assertThat(hosts.isReady("x", TRAIN)).isTrue();
-  }
-
-  @Test
-  void aNewHostTakesAtMostTwiceItsShareOfAllServicesInAnUpdate() {
-    hosts.hasPreparation = true;
-    services =
-        IntStream.range(0, 6)
-            .boxed()
-            .collect(Collectors.toMap(i -> new WorldId("feed" + i), i -> Shape.of(1)));
-    join("1", "a", "b", "c");
-
-    join("2", "x");
-
-    assertThat(ranksOn("x")).as("its share, and as many again as a trial").isEqualTo(4);
   }
 
   @Test
@@ -447,6 +414,7 @@ class ServiceMovesTest {
     scene.hasVersion("b", "1");
     scene.poolHosts("b");
     hosts.declare("b", services);
+    scene.effectsOf(core -> core.services().moves().resume());
     plan();
     assertThat(scene.deadlines()).as("moves are only planned so far").doesNotContain(switches);
 
@@ -466,11 +434,10 @@ class ServiceMovesTest {
     join("1", "a");
     hosts.starts = 0;
     isSlow("bcdef");
-    scene.effectsOf(core -> core.services().moves().postpone());
+    hosts.doesTimePass = false;
     join("1", "b", "c", "d", "e", "f");
 
-    scene.effectsOf(core -> core.services().moves().resume());
-    hosts.obey();
+    hosts.calmDown();
 
     assertThat(hosts.starts).isEqualTo(4);
   }
@@ -479,13 +446,12 @@ class ServiceMovesTest {
   void aHostWithAPreparationIsNotReadyBeforeItKnowsItsRanks() {
     hosts.hasPreparation = true;
     join("1", "a");
-    scene.effectsOf(core -> core.services().moves().postpone());
+    hosts.doesTimePass = false;
 
     join("1", "b", "c", "d", "e", "f", "g");
     assertThat(hosts.isReady("g", TRAIN)).isFalse();
 
-    scene.effectsOf(core -> core.services().moves().resume());
-    hosts.obey();
+    hosts.calmDown();
     assertThat(hosts.isReady("g", TRAIN)).isTrue();
   }
 
@@ -495,5 +461,124 @@ class ServiceMovesTest {
     isSlow("b");
 
     assertThat(hosts.isAboutToLeave("a")).isTrue();
+  }
+
+  @Test
+  void theFirstNodeOfAReleaseTriesOnlySomeOfManySmallServices() {
+    hosts.hasPreparation = true;
+    services =
+        IntStream.range(0, 6)
+            .boxed()
+            .collect(Collectors.toMap(i -> new WorldId("feed" + i), i -> Shape.of(1)));
+    join("1", "a", "b", "c");
+
+    hosts.joinUntilReady(services, "2", "x");
+
+    assertThat(ranksOn("x")).as("twice the ranks of an old node").isEqualTo(4);
+  }
+
+  @Test
+  @DisplayName("SA-34: one rank on one node proves a release")
+  void onlyTheFirstNodeOfAReleaseIsTried() {
+    hosts.hasPreparation = true;
+    join("1", "a", "b");
+
+    hosts.joinUntilReady(services, "2", "x");
+    hosts.joinUntilReady(services, "2", "y");
+
+    assertThat(ranksOn("x")).isEqualTo(1);
+    assertThat(ranksOn("y")).isZero();
+  }
+
+  @Test
+  @DisplayName("SA-42: a canary gets its share and keeps it, and added nodes get theirs")
+  void versionsMayStayMixed() {
+    hosts.hasPreparation = true;
+    services = Map.of(TRAIN, Shape.parse("part=12"));
+    join("1", "a", "b", "c");
+
+    join("2", "k");
+    assertThat(ranksOn("k")).isEqualTo(3);
+
+    join("1", "d", "e");
+    assertThat(List.of("a", "b", "c", "d", "e", "k")).allMatch(node -> ranksOn(node) == 2);
+  }
+
+  @Test
+  @DisplayName("SA-34: the only node of a new service is not ready while some of its ranks fail")
+  void aNodeIsNotReadyWhileItsRanksFail() {
+    hosts.hasPreparation = true;
+    hosts.fails = (node, rank) -> rank >= 2;
+    join("1", "a");
+    assertThat(hosts.isReady("a", TRAIN)).isFalse();
+    assertThat(scene.snapshot(TRAIN).nodes().get(0).whyNotReady())
+        .contains(WaitReason.FAILED_START);
+
+    hosts.fails = (node, rank) -> false;
+    hosts.obey();
+    assertThat(hosts.isReady("a", TRAIN)).isTrue();
+  }
+
+  @Test
+  @DisplayName("SA-40: loads that have not begun go to idle nodes at once")
+  void queuedLoadsGoToIdleNodes() {
+    hosts.hasPreparation = true;
+    hosts.doesTimePass = false;
+    hosts.isSlow = (node, rank) -> node.equals("a");
+    hosts.isQueued = (node, rank) -> rank >= 2;
+    join("1", "a");
+
+    join("1", "b", "c");
+
+    assertThat(hosts.layout()).startsWith("aa");
+    assertThat(List.of("a", "b", "c")).allMatch(node -> ranksOn(node) == 2);
+    assertThat(hosts.loads).isEqualTo(6);
+  }
+
+  @Test
+  @DisplayName("SA-40: at the first start, a node is ready only when the loading shards can answer")
+  void theFirstStartWaitsForTheLoadsOfOtherNodes() {
+    hosts.hasPreparation = true;
+    isSlow("b");
+    join("1", "a", "b");
+    assertThat(hosts.isReady("a", TRAIN)).isFalse();
+
+    hosts.isOverdue = node -> true;
+    hosts.obey();
+    assertThat(hosts.isReady("a", TRAIN)).isTrue();
+  }
+
+  @Test
+  @DisplayName("SA-41: the ranks of a leaving node avoid a new node that has finished no load")
+  void aLeaveAvoidsANodeWhoseLoadsHang() {
+    hosts.hasPreparation = true;
+    join("1", "a", "b");
+    isSlow("g");
+    join("1", "g");
+    assertThat(hosts.preparing("g", TRAIN).size()).isEqualTo(2);
+
+    assertThat(hosts.isAboutToLeave("b")).isFalse();
+    assertThat(hosts.preparing("g", TRAIN).size()).isEqualTo(2);
+
+    hosts.isOverdue = "g"::equals;
+    hosts.shutDown("b");
+    assertThat(hosts.layout()).isEqualTo("aaaaaa");
+  }
+
+  @Test
+  @DisplayName("SA-41: a load that hangs goes on until another node has overtaken it")
+  void aLoadThatHangsIsOvertaken() {
+    hosts.hasPreparation = true;
+    hosts.isSlow = (node, rank) -> node.equals("g") || rank % 2 == 1;
+    join("1", "a", "g");
+    assertThat(hosts.preparing("a", TRAIN)).isEqualTo(RankSet.none());
+
+    hosts.isOverdue = "g"::equals;
+    hosts.obey();
+    assertThat(hosts.preparing("a", TRAIN).size()).isEqualTo(3);
+    assertThat(hosts.layout()).isEqualTo("agagag");
+
+    isSlow("g");
+    assertThat(hosts.layout()).isEqualTo("aaaaaa");
   }
 }

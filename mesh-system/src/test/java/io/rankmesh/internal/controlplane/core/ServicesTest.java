@@ -50,11 +50,46 @@ class ServicesTest {
     scene.effectsOf(core -> core.deadlineExpired(deadline, scene.now));
   }
 
+  private void waitForOtherHostsEnds() {
+    while (scene.snapshots().isEmpty()) {
+      waitForDeclarationsEnds();
+    }
+  }
+
+  private List<Long> ranksOn(String... nodes) {
+    return Stream.of(nodes).map(hosts::ranksOn).toList();
+  }
+
+  @Test
+  @DisplayName("SA-40: a new service waits briefly for hosts that are up, but have not declared it")
+  void waitsForHostsThatHaveNotDeclaredIt() {
+    scene.poolHosts("a", "b");
+    declares("a", SHAPE);
+    waitForDeclarationsEnds();
+    waitForDeclarationsEnds();
+    assertThat(scene.snapshots()).isEmpty();
+
+    declares("b", SHAPE);
+    hosts.obey();
+    assertThat(layout()).isEqualTo("ababab");
+    assertThat(hosts.starts).isEqualTo(6);
+  }
+
+  @Test
+  void aServiceThatAReleaseAddsDoesNotWaitForTheOldHosts() {
+    scene.hasVersion("a", "1");
+    scene.poolHosts("a");
+
+    join("2", "x");
+
+    assertThat(layout()).isEqualTo("xxxxxx");
+  }
+
   @Test
   void nodesThatStartTogetherStartEachRankOnce() {
     join("1", "a", "b", "c", "d");
 
-    assertThat(layout()).isEqualTo("aabbcc");
+    assertThat(layout()).isEqualTo("abcdab");
     assertThat(hosts.starts).isEqualTo(6);
   }
 
@@ -63,7 +98,7 @@ class ServicesTest {
   void otherHostsGetNoRanks() {
     scene.poolHosts("a", "b", "c");
     declares("b", SHAPE);
-    waitForDeclarationsEnds();
+    waitForOtherHostsEnds();
     declares("c", Shape.parse("host=4"));
     hosts.obey();
 
@@ -87,61 +122,61 @@ class ServicesTest {
   @Test
   void ranksShareFewerNodesAndSpreadWhenOneJoins() {
     join("1", "a", "b", "c");
-
     hosts.leave("a");
-    assertThat(layout()).isEqualTo("bcbbcc");
+    assertThat(ranksOn("b", "c")).containsOnly(3L);
+
     join("1", "d");
-    assertThat(layout()).isEqualTo("ddbbcc");
+    assertThat(ranksOn("b", "c", "d")).containsOnly(2L);
+
     scene.drain("b");
     hosts.obey();
-    assertThat(layout()).isIn("dddccc", "ddcdcc");
+    assertThat(ranksOn("c", "d")).containsOnly(3L);
   }
 
   @Test
   void eachRankMovesOnceWhenSeveralHostsJoin() {
-    Deadline deadline = new Deadline.Rebalance(WorldId.SYSTEM);
     join("1", "a");
     hosts.starts = 0;
-    scene.effectsOf(core -> core.services().moves().postpone());
-    assertThat(scene.deadlines()).contains(deadline);
+    hosts.doesTimePass = false;
+
     join("1", "b");
     join("1", "c");
     assertThat(hosts.starts).isZero();
 
-    scene.effectsOf(core -> core.deadlineExpired(deadline, scene.now));
-    hosts.obey();
-
-    assertThat(layout()).contains("b", "c");
+    hosts.calmDown();
+    assertThat(ranksOn("a", "b", "c")).containsOnly(2L);
     assertThat(hosts.starts).isEqualTo(4);
   }
 
   @Test
   void anUpdateThatAddsEachNodeFirstMovesEachRankOnce() {
-    join("1", "a", "b", "c", "s");
+    join("1", "a", "b", "c");
     hosts.starts = 0;
 
     for (String step : List.of("xa", "yb", "zc")) {
-      join("2", step.substring(0, 1));
+      hosts.joinUntilReady(Map.of(TRAIN, SHAPE), "2", step.substring(0, 1));
       hosts.leave(step.substring(1));
     }
+    hosts.calmDown();
 
-    assertThat(layout()).isEqualTo("xxyyzz");
+    assertThat(layout()).isEqualTo("xyzxyz");
     assertThat(hosts.starts).isEqualTo(6);
   }
 
   @Test
   void ranksSpreadOnlyWhenAnUpdateIsOver() {
     join("1", "a", "b", "c");
+    hosts.doesTimePass = false;
     hosts.leave("a");
-
     join("2", "x");
     assertThat(layout()).doesNotContain("x");
+
     hosts.leave("b");
     join("2", "y");
     hosts.leave("c");
     join("2", "z");
-
-    assertThat(layout()).isEqualTo("zzxxyy");
+    hosts.calmDown();
+    assertThat(ranksOn("x", "y", "z")).containsOnly(2L);
   }
 
   @Test
@@ -161,9 +196,14 @@ class ServicesTest {
   void aLeaveIsCompleteOnlyWhenTheRanksRunAgain() {
     join("1", "a", "b", "c");
     scene.leaves("a");
-    scene.end(TRAIN, 0, 1);
+    scene.end(TRAIN, 0, 3);
+    assertThat(scene.leaves("a")).as("before the next plan").isFalse();
 
-    assertThat(scene.leaves("a")).isFalse();
+    scene.effectsOf(core -> core.deadlineExpired(new Deadline.Planning(WorldId.SYSTEM), scene.now));
+    assertThat(scene.leaves("a")).as("while they start").isFalse();
+
+    hosts.obey();
+    assertThat(scene.leaves("a")).isTrue();
   }
 
   @Test
@@ -202,7 +242,7 @@ class ServicesTest {
     assertThat(scene.ended()).isEmpty();
     hosts.obey();
 
-    assertThat(layout()).isEqualTo("aabbcc");
+    assertThat(layout()).isEqualTo("abcabc");
     assertThat(scene.ref(TRAIN)).isEqualTo(before);
   }
 
@@ -275,12 +315,11 @@ class ServicesTest {
     assertThat(scene.spawned()).isEmpty();
 
     scene.effectsOf(core -> core.hosts().localProcsLost(Given.node("a"), scene.now));
-    assertThat(scene.spawned()).containsExactly("b: train[0]", "c: train[1]");
     hosts.obey();
+    assertThat(ranksOn("b", "c")).as("the ranks of the service").containsOnly(3L);
     scene.removed("a");
 
     assertThat(scene.spawned()).containsExactly("b: eval[0]");
-    assertThat(layout()).isEqualTo("bcbbcc");
   }
 
   @Test

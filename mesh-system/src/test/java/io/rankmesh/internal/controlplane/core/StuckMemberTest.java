@@ -57,7 +57,8 @@ class StuckMemberTest {
     assertThat(scene.snapshots()).isEmpty();
 
     hostAnswers(List.of());
-    assertThat(scene.spawned()).containsExactly("a: train[0]");
+    hosts.obey();
+    assertThat(hosts.layout()).isEqualTo("a");
   }
 
   @Test
@@ -92,7 +93,8 @@ class StuckMemberTest {
     hosts.remove("a");
     scene.programsHaveEnded(TRAIN);
 
-    assertThat(scene.spawned()).containsExactly("b: train[0]");
+    hosts.obey();
+    assertThat(hosts.layout()).isEqualTo("b");
   }
 
   @Test

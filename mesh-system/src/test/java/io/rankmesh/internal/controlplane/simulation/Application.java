@@ -1,9 +1,11 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.internal.protocol.HostResources;
 import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The services that all hosts declare, if any, and what goes wrong when their ranks load. */
 final class Application {
@@ -24,15 +26,34 @@ final class Application {
   /** When loads stop failing, and the loads and handlers that hang return. */
   long healsAt;
 
+  /** The capacities from which each new host gets one. */
+  List<Long> capacities = List.of(0L);
+
+  /** The number of zones over which hosts are spread at random; 0 if they have none. */
+  int zones;
+
+  /** How many loads have begun. */
+  int loads;
+
   private final Mesh mesh;
 
-  record Service(WorldId id, ServiceLayout layout, boolean hasPreparation) {}
+  record Service(WorldId id, ServiceLayout layout, boolean hasPreparation, long rankBytes) {}
 
   Application(Mesh mesh) {
     this.mesh = mesh;
   }
 
+  HostResources resourcesOfNewHost() {
+    if (services.isEmpty()) {
+      return HostResources.NONE;
+    }
+    Optional<String> zone =
+        zones == 0 ? Optional.empty() : Optional.of("z" + mesh.clock.between(1, zones));
+    return new HostResources(zone, mesh.clock.any(capacities));
+  }
+
   long millisToLoad() {
+    loads++;
     if (mesh.clock.now() < healsAt && mesh.clock.chance(flakiness)) {
       mesh.seen.add("load hangs");
       return healsAt - mesh.clock.now();

@@ -9,6 +9,7 @@ final class Checker {
   final ChangeChecker changes;
   final SwitchChecker switches;
   final ServiceChecker services;
+  final PlacementChecker placement;
 
   private final Mesh mesh;
 
@@ -19,6 +20,7 @@ final class Checker {
     this.changes = new ChangeChecker(mesh);
     this.switches = new SwitchChecker(mesh);
     this.services = new ServiceChecker(mesh);
+    this.placement = new PlacementChecker(mesh);
   }
 
   /** Fails the simulation unless {@code holds} is true. */

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 final class EventChecker {
   private static final Set<String> FINAL = Set.of("Completed", "Failed");
   private static final Set<String> STATUSES =
-      Set.of("Live", "Updating", "Unhealthy", "Completed", "Failed");
+      Set.of("Live", "Degraded", "Updating", "Unhealthy", "Completed", "Failed");
 
   private final Mesh mesh;
   private final long renewal;

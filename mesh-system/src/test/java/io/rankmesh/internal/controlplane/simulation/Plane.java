@@ -206,6 +206,9 @@ final class Plane {
 
   void commit(Runnable reply) {
     commits.submit(reply, now());
+    if (mesh.hasServices() && isNewest()) {
+      mesh.checker.placement.decided(this);
+    }
     if (isNewest() && worlds.hasTakenOver() && !mesh.checker.changes.open().isEmpty()) {
       mesh.checker.changes.review(this).ifPresent(whenStored -> commits.submit(whenStored, now()));
     }

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.admin.WaitReason;
 import io.rankmesh.admin.WorldCause;
-import io.rankmesh.admin.WorldCause.MoveDelayed.Reason;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.topology.ProcId;
@@ -99,9 +99,9 @@ final class ServiceChecker {
       return hostsAt(plane, load.node()).anyMatch(host -> host.services.unused().contains(proc));
     }
     if (cause instanceof WorldCause.MoveDelayed delay && delay.ranks().contains(rank)) {
-      return delay.reason() == Reason.HOST_UNREACHABLE
+      return delay.reason() == WaitReason.HOST_UNREACHABLE
           ? hostsAt(plane, delay.node().orElseThrow()).anyMatch(host -> host.node.wasRemoved())
-          : delay.reason() != Reason.UNCONFIRMED;
+          : delay.reason() != WaitReason.UNCONFIRMED;
     }
     return cause instanceof WorldCause.Omitted;
   }

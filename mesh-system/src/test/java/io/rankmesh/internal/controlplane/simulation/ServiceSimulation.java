@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.admin.ServiceStatus;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.protocol.ServiceLayout;
@@ -14,8 +15,8 @@ import java.util.Set;
 /**
  * One random history of services: nodes join, leave and are updated, while loads fail and faults
  * occur. Even seeds have an embedded mesh, and odd ones a standalone mesh. {@link ProcessChecker},
- * {@link SwitchChecker} and {@link ServiceChecker} check each step. At the end, all ranks must
- * serve, evenly spread over hosts that are ready.
+ * {@link SwitchChecker}, {@link PlacementChecker} and {@link ServiceChecker} check each step. At
+ * the end, all ranks that have a place must serve, on hosts that are ready.
  */
 final class ServiceSimulation implements Seeds.History {
   /** Longer than any timeout or backoff. */
@@ -46,12 +47,17 @@ final class ServiceSimulation implements Seeds.History {
     this.faults = new Faults(mesh);
     this.operator = new Operator(mesh);
     this.subscriber = new EventChecker(mesh, Times.RENEWAL);
+    boolean hasSizes = clock.chance(0.6);
+    application.capacities =
+        clock.any(List.of(List.of(3L), List.of(5L), List.of(2L, 4L, 12L), List.of(10L)));
+    application.zones = clock.any(List.of(0, 2, 3));
     for (String name : List.of("a", "b", "c").subList(0, (int) clock.between(1, 3))) {
       String shape = clock.any(SHAPES);
       ServiceLayout layout =
           new ServiceLayout(Shape.parse(shape), Optional.of("replica").filter(shape::contains));
       application.services.add(
-          new Application.Service(new WorldId(name), layout, clock.chance(0.7)));
+          new Application.Service(
+              new WorldId(name), layout, clock.chance(0.7), hasSizes ? clock.between(1, 2) : 0));
     }
     application.healsAt = clock.between(60_000, 200_000);
     application.flakiness = clock.any(List.of(0.0, 0.05, 0.2));
@@ -88,11 +94,43 @@ final class ServiceSimulation implements Seeds.History {
     clock.runUntil(application.healsAt);
     faults.end();
     clock.runUntil(Math.max(updatesEnd, faults.outageEnd()));
+    settle();
+    checkFinalState();
+    if (application.services.size() == 1 && clock.chance(0.5)) {
+      countLoadsOfAJoin();
+    }
+  }
+
+  /**
+   * Lets one more host join the quiet mesh. A rank that the host gets may displace one other rank,
+   * to keep the zones apart or to make room.
+   */
+  private void countLoadsOfAJoin() {
+    int before = hosts().stream().mapToInt(host -> host.procs().size()).sum();
+    List<SimulatedHost> old = hosts();
+    application.loads = 0;
+    join(Node.Role.HOST);
+    settle();
+    checkFinalState();
+    int added = hosts().stream().mapToInt(host -> host.procs().size()).sum() - before;
+    int taken =
+        hosts().stream()
+            .filter(host -> !old.contains(host))
+            .mapToInt(host -> host.procs().size())
+            .sum();
+    check(
+        application.loads <= 2 * (taken + Math.abs(added)),
+        "a new host with %s ranks has cost %s loads",
+        taken,
+        application.loads);
+    mesh.seen.add("loads counted");
+  }
+
+  private void settle() {
     do {
       check(clock.now() < application.healsAt + SETTLING_MOST, "it does not settle");
       clock.runUntil(clock.now() + QUIET / 4);
     } while (clock.silentMillis() < QUIET);
-    checkFinalState();
   }
 
   private void sometimes(int most, Runnable event) {
@@ -199,9 +237,9 @@ final class ServiceSimulation implements Seeds.History {
     check(worlds.size() == application.services.size(), "the services are %s", worlds);
     subscriber.agreesWith(worlds);
     for (WorldSnapshot world : worlds) {
-      check(world.status() instanceof WorldStatus.Live, "not live: %s", world);
       int serving = hosts().stream().mapToInt(host -> serving(host, world).size()).sum();
-      check(serving == world.shape().size(), "%s ranks serve in %s", serving, world);
+      check(serving == world.procs().size(), "%s ranks serve in %s", serving, world);
+      checkStatus(world);
       for (SimulatedHost host : hosts()) {
         check(
             host.services.report().get(world.world()).isReady(),
@@ -209,31 +247,27 @@ final class ServiceSimulation implements Seeds.History {
             host,
             world.world());
         check(host.services.unused().isEmpty(), "%s keeps %s", host, host.services.unused());
-        hosts().forEach(other -> checkBalance(world, host, other));
       }
+      mesh.checker.placement.checkFinalState(world, hosts());
     }
   }
 
-  /**
-   * Checks that no move would even out the ranks of a shard, of the service, or of all services.
-   */
-  private void checkBalance(WorldSnapshot world, SimulatedHost from, SimulatedHost to) {
-    ServiceLayout layout = ServiceLayout.of(world.shape(), world.labels());
-    for (int shard = 0; shard < layout.shards().size(); shard++) {
-      long here = layout.ranksOf(shard).filter(serving(from, world)::contains).count();
-      long there = layout.ranksOf(shard).filter(serving(to, world)::contains).count();
-      check(
-          here - there < 2,
-          "replicas share a host: %s, but %s has %s",
-          from.procs(),
-          to,
-          to.procs());
-    }
-    int perHost = world.shape().size() / layout.maxHosts();
-    int surplus = serving(from, world).size() - serving(to, world).size();
-    boolean isSpread = surplus < 2 || serving(from, world).size() <= perHost;
-    boolean isLevel = surplus <= 0 || surplus >= from.procs().size() - to.procs().size();
-    check(isSpread && isLevel, "not balanced: %s, but %s has %s", from.procs(), to, to.procs());
+  private void checkStatus(WorldSnapshot world) {
+    ServiceStatus service = world.service().orElseThrow();
+    Class<?> expected =
+        switch (service.health()) {
+          case COMPLETE -> WorldStatus.Live.class;
+          case UNDER_REPLICATED -> WorldStatus.Degraded.class;
+          case DOWN -> WorldStatus.Unhealthy.class;
+        };
+    check(expected.isInstance(world.status()), "%s, but it is %s", service, world);
+    mesh.seen.add("ends " + service.health());
+    check(
+        service.shards().stream()
+            .flatMap(shard -> shard.replicas().stream())
+            .allMatch(replica -> replica.node().isPresent() != replica.waitsFor().isPresent()),
+        "only ranks without a place must have a reason: %s",
+        service);
   }
 
   private static Set<Integer> serving(SimulatedHost host, WorldSnapshot world) {

@@ -45,7 +45,10 @@ class ServiceSimulationTest {
         920_007_075,
         920_007_964,
         920_008_946,
-        920_009_312
+        920_009_312,
+        617,
+        1241,
+        1494
       })
   void aSeedThatHasOnceFailedPasses(long seed) {
     Seeds.run(LongStream.of(seed), ServiceSimulation::new);
@@ -64,7 +67,8 @@ class ServiceSimulationTest {
         .contains("Restart accepted", "Move accepted", "Drain accepted", "takeover timed out")
         .contains("service stopped", "write waits for a member", "KEEP_MAJORITY downs all")
         .contains("KEEP_MAJORITY keeps a side", "KEEP_OLDEST keeps a side")
-        .contains("LEASE_MAJORITY keeps a side");
+        .contains("LEASE_MAJORITY keeps a side", "load overdue", "replica evicted")
+        .contains("loads counted", "ends COMPLETE", "ends UNDER_REPLICATED", "ends DOWN");
   }
 
   @Test

@@ -83,7 +83,7 @@ final class SimulatedHost {
           ProcIncarnations.of(mayBeRunning().map(child -> child.start).toList());
       var announcement =
           new HostMessage.Announcement(
-              id, procs, Optional.empty(), services.report(), false, false);
+              id, procs, Optional.empty(), services.resources, services.report(), false, false);
       lastPoll = Optional.of(plane);
       if (mesh.hasServices()) {
         mesh.checker.switches.noteAvailable(this);

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.protocol.HostResources;
 import io.rankmesh.internal.protocol.ServiceReport;
 import io.rankmesh.internal.protocol.ServiceReport.FailedStarts;
 import io.rankmesh.internal.protocol.ServiceReport.PlanId;
@@ -16,7 +17,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.ToLongBiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The services of one host: prepares ranks, starts members, reports both, and leaves in order. */
 final class SimulatedServices {
@@ -24,10 +27,13 @@ final class SimulatedServices {
   private static final long START_RETRY = 3_000;
   private static final long SETTLING = 3_000;
   private static final long BACKOFF = 60_000;
+  private static final long BACKOFF_OF_PREPARATION = 5_000;
+  private static final int CONCURRENT_PREPARATIONS = 2;
   private static final long LEAVE_TIMEOUT = 30_000;
   private static final long SHUTDOWN_MOST = 15_000;
 
   final int version;
+  final HostResources resources;
   private final Mesh mesh;
   private final SimulatedHost host;
   private final Map<WorldId, Service> services = new TreeMap<>();
@@ -43,6 +49,7 @@ final class SimulatedServices {
   }
 
   private enum State {
+    QUEUED,
     LOADING,
     LOADED,
     FAILING,
@@ -51,7 +58,10 @@ final class SimulatedServices {
 
   /** A preparation, or the start of a member. */
   private static final class Load {
-    State state = State.LOADING;
+    State state = State.QUEUED;
+    boolean hasBegun;
+    boolean isPreparing;
+    boolean isOverdue;
 
     /** When it last became {@link State#LOADED}. */
     long loadedAt;
@@ -64,6 +74,7 @@ final class SimulatedServices {
     this.mesh = mesh;
     this.host = host;
     this.version = mesh.application.version;
+    this.resources = mesh.application.resourcesOfNewHost();
     mesh.application.services.forEach(spec -> services.put(spec.id(), new Service(spec)));
   }
 
@@ -74,16 +85,33 @@ final class SimulatedServices {
       reportSoon();
     }
     services.values().forEach(service -> service.follow(plan, sentAt));
+    beginLoads();
   }
 
   void begun(SimulatedProc proc) {
     Optional.ofNullable(services.get(proc.id().world()))
         .ifPresent(service -> service.start(proc.rank()));
+    beginLoads();
   }
 
   void ended(SimulatedProc proc) {
     Optional.ofNullable(services.get(proc.id().world()))
         .ifPresent(service -> service.end(proc.rank()));
+    beginLoads();
+  }
+
+  /** Begins the queued loads that have their turn and their memory, those of members first. */
+  private void beginLoads() {
+    services.values().forEach(service -> service.members.forEach(service::tryToBegin));
+    services.values().forEach(service -> service.ahead.forEach(service::tryToBegin));
+  }
+
+  private long sumOverLoads(ToLongBiFunction<Service, Load> term) {
+    return services.values().stream()
+        .mapToLong(
+            service ->
+                service.loads().mapToLong(load -> term.applyAsLong(service, load.getValue())).sum())
+        .sum();
   }
 
   void stuck(SimulatedProc proc) {
@@ -197,6 +225,7 @@ final class SimulatedServices {
     long retryAt;
     boolean hasCausedOutage;
     boolean isReady;
+    boolean hasFinishedAny;
 
     Service(Application.Service spec) {
       this.spec = spec;
@@ -226,40 +255,83 @@ final class SimulatedServices {
     }
 
     private void prepare(int rank) {
-      Load load = new Load();
-      ahead.put(rank, load);
+      ahead.put(rank, new Load());
       open(rank);
-      host.node.later(
-          mesh.application.millisToLoad(),
-          () -> {
-            if (ahead.get(rank) != load) {
-              tryToServe(rank, load); // a member may be waiting for it by now
-            } else if (mesh.application.fails(version, rank) && mesh.clock.chance(0.7)) {
-              ahead.remove(rank);
-              close(rank);
-              fail(rank, /* isDown= */ false);
-              changed("preparation failed");
-            } else {
-              load.state = State.LOADED;
-              changed("prepared");
-            }
-          });
+      reportSoon();
     }
 
     void start(int rank) {
-      Load preparation = ahead.remove(rank);
-      if (preparation == null) {
+      Load load = ahead.remove(rank);
+      if (load == null) {
         open(rank);
-      }
-      if (preparation != null && preparation.state == State.LOADING) {
-        members.put(rank, preparation);
+        members.put(rank, new Load());
+        reportSoon();
       } else {
-        Load load = new Load();
         members.put(rank, load);
-        long millis =
-            preparation == null ? mesh.application.millisToLoad() : mesh.clock.between(1, 500);
-        host.node.later(millis, () -> tryToServe(rank, load));
+        if (load.state == State.LOADED) {
+          load.state = State.LOADING;
+          host.node.later(mesh.clock.between(1, 500), () -> tryToServe(rank, load));
+        }
       }
+    }
+
+    Stream<Map.Entry<Integer, Load>> loads() {
+      return Stream.concat(members.entrySet().stream(), ahead.entrySet().stream());
+    }
+
+    private Set<Integer> ranksWhere(Predicate<Load> condition) {
+      return loads()
+          .filter(load -> condition.test(load.getValue()))
+          .map(Map.Entry::getKey)
+          .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    void tryToBegin(int rank, Load load) {
+      if (load.state != State.QUEUED) {
+        return;
+      }
+      long used = sumOverLoads((service, other) -> other.hasBegun ? service.spec.rankBytes() : 0);
+      boolean hasTurn =
+          !spec.hasPreparation()
+              || sumOverLoads((service, other) -> other.isPreparing ? 1 : 0)
+                  < CONCURRENT_PREPARATIONS + (members.containsKey(rank) ? 1 : 0);
+      if (hasTurn
+          && used + spec.rankBytes() <= resources.capacityBytes()
+          && spec.layout()
+              .otherReplicas(rank)
+              .noneMatch(ranksWhere(other -> other.hasBegun)::contains)) {
+        load.state = State.LOADING;
+        load.hasBegun = true;
+        load.isPreparing = spec.hasPreparation();
+        host.node.later(mesh.application.millisToLoad(), () -> loaded(rank, load));
+        host.node.later(LEAVE_TIMEOUT, () -> markOverdue(rank, load));
+        reportSoon();
+      }
+    }
+
+    private void markOverdue(int rank, Load load) {
+      if (load.isPreparing && ranksWhere(load::equals).contains(rank)) {
+        load.isOverdue = true;
+        changed("load overdue");
+      }
+    }
+
+    private void loaded(int rank, Load load) {
+      load.isPreparing = false;
+      load.isOverdue = false;
+      if (ahead.get(rank) != load) {
+        tryToServe(rank, load); // a member may be waiting for it by now
+      } else if (mesh.application.fails(version, rank) && mesh.clock.chance(0.7)) {
+        ahead.remove(rank);
+        close(rank);
+        fail(rank, /* isDown= */ false);
+        changed("preparation failed");
+      } else {
+        load.state = State.LOADED;
+        hasFinishedAny = true;
+        changed("prepared");
+      }
+      beginLoads();
     }
 
     private void tryToServe(int rank, Load load) {
@@ -276,7 +348,8 @@ final class SimulatedServices {
         failed.clear();
         retryAt = 0;
       }
-      failed.remove(rank);
+      spec.layout().ranksOf(spec.layout().shardOf(rank)).forEach(failed::remove);
+      hasFinishedAny = true;
       load.state = State.LOADED;
       load.loadedAt = mesh.clock.now();
       host.node.later(SETTLING, SimulatedServices.this::reportSoon);
@@ -301,7 +374,11 @@ final class SimulatedServices {
     private void fail(int rank, boolean isDown) {
       hasCausedOutage = isDown;
       failed.add(rank);
-      retryAt = isBackingOff() ? retryAt : mesh.clock.now() + BACKOFF;
+      if (!isBackingOff()) {
+        long backoff = isDown ? BACKOFF : BACKOFF_OF_PREPARATION;
+        retryAt = mesh.clock.now() + backoff;
+        host.node.later(backoff, SimulatedServices.this::reportSoon);
+      }
     }
 
     private boolean isBackingOff() {
@@ -324,8 +401,14 @@ final class SimulatedServices {
       return new ServiceReport(
           spec.layout(),
           Optional.of(Duration.ofMillis(LEAVE_TIMEOUT)).filter(any -> spec.hasPreparation()),
+          spec.rankBytes(),
           followed,
           isReady,
+          new ServiceReport.Loads(
+              ranksWhere(load -> load.hasBegun),
+              ranksWhere(load -> load.state == State.QUEUED),
+              ranksWhere(load -> load.isOverdue),
+              hasFinishedAny),
           ranks(ahead, State.LOADED),
           serving,
           members.values().stream().anyMatch(this::isSettling),

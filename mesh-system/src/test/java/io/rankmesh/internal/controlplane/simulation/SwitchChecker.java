@@ -1,6 +1,9 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.admin.WaitReason;
 import io.rankmesh.admin.WorldCause;
+import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.ServiceMembers;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.Change;
@@ -11,10 +14,10 @@ import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Checks each request to stop a serving member of a service, when a control plane sends it. The new
@@ -49,7 +52,9 @@ final class SwitchChecker {
   void tick() {
     mesh.singleton.current().filter(Plane::hasTakenOver).stream()
         .flatMap(plane -> plane.state().services().stream())
-        .forEach(world -> world.delayedMoves().forEach(delay -> noteDelay(world.id(), delay)));
+        .forEach(
+            world ->
+                world.lastPlan().delayedMoves().forEach(delay -> noteDelay(world.id(), delay)));
     noteAvailableHosts();
   }
 
@@ -63,7 +68,7 @@ final class SwitchChecker {
   }
 
   private void noteDelay(WorldId world, WorldCause.MoveDelayed delay) {
-    if (delay.reason() != WorldCause.MoveDelayed.Reason.UNCONFIRMED) {
+    if (delay.reason() != WaitReason.UNCONFIRMED) {
       delay.ranks().stream().forEach(rank -> delayedAt.put(world.proc(rank), mesh.clock.now()));
     }
   }
@@ -104,12 +109,34 @@ final class SwitchChecker {
           && stopped.add(proc)
           && couldKeepServing(plane, proc)) {
         WorldState world = plane.state().world(proc.id().world()).orElseThrow();
-        if (!restarted.contains(proc.start)) {
+        if (!restarted.contains(proc.start) && !isEviction(plane, world, proc)) {
           checkTarget(plane, world, proc);
         }
         checkReplicas(world, proc);
       }
     }
+  }
+
+  /** A replica may stop without a new host only while another shard waits for room. */
+  private boolean isEviction(Plane plane, WorldState world, SimulatedProc proc) {
+    boolean isEviction =
+        !world.goal().isMoving(proc.rank())
+            && world.layout().replicaCount() > 1
+            && plane.state().services().stream().anyMatch(SwitchChecker::waitsForRoom);
+    if (isEviction) {
+      mesh.seen.add("replica evicted");
+      check(
+          hasServingReplica(world, proc), "%s is evicted, although no other replica serves", proc);
+    }
+    return isEviction;
+  }
+
+  private static boolean waitsForRoom(WorldState world) {
+    return Stream.concat(
+                world.lastPlan().unplaced().stream().map(WorldCause.Unplaced::reason),
+                world.lastPlan().delayedMoves().stream().map(WorldCause.MoveDelayed::reason))
+            .anyMatch(WaitReason.FREEING_ROOM::equals)
+        || world.ranks().count(RankState.Stopping.class) > 1;
   }
 
   private void checkTarget(Plane plane, WorldState world, SimulatedProc proc) {
@@ -136,16 +163,25 @@ final class SwitchChecker {
   }
 
   private void checkReplicas(WorldState world, SimulatedProc proc) {
-    List<Integer> others = world.layout().otherReplicas(proc.rank()).boxed().toList();
-    if (!others.isEmpty()) {
+    if (world
+        .layout()
+        .otherReplicas(proc.rank())
+        .anyMatch(other -> world.ranks().get(other).filter(ProcSlot::hasProcess).isPresent())) {
       check(
-          others.stream()
-              .flatMap(proc.world::procs)
-              .anyMatch(other -> isRecent(servedAt.get(other)) && !stopped.contains(other)),
+          hasServingReplica(world, proc),
           "%s is stopped, although it is the last replica that serves",
           proc);
       mesh.seen.add("replica switch");
     }
+  }
+
+  private boolean hasServingReplica(WorldState world, SimulatedProc proc) {
+    return world
+        .layout()
+        .otherReplicas(proc.rank())
+        .boxed()
+        .flatMap(proc.world::procs)
+        .anyMatch(other -> isRecent(servedAt.get(other)) && !stopped.contains(other));
   }
 
   /** Checks that a host which need not wait any longer serves no rank that another could take. */
@@ -158,7 +194,12 @@ final class SwitchChecker {
         ServiceMembers members = world.members();
         check(
             world.slot(proc.id()).filter(members::isServing).isEmpty()
-                || members.hosts().noneMatch(other -> members.accepts(other, proc.rank())),
+                || members
+                    .hosts()
+                    .noneMatch(
+                        other ->
+                            mesh.checker.placement.couldTake(
+                                plane.state(), world, other, proc.rank())),
             "%s is given up, although another host could prepare it",
             proc);
       }

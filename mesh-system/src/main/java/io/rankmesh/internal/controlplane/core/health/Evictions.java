@@ -53,7 +53,7 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     if (status.getClass() != world.status().getClass()) {
       world.status(status);
       world.changed();
-      if (status instanceof WorldStatus.Live) {
+      if (isSettled(status)) {
         world.failures().recovered(now);
       } else if (status.isOver()) {
         world.evictAfter(timeout(world), now);
@@ -95,20 +95,28 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     if (world.runsPrograms() && completed + ranks.count(Failed.class) == size) {
       return completed == size ? new WorldStatus.Completed() : new WorldStatus.Failed();
     }
-    int stopping = world.status() instanceof WorldStatus.Live ? ranks.count(Stopping.class) : 0;
+    int stopping = isSettled(world.status()) ? ranks.count(Stopping.class) : 0;
     int unknown = world.status().isUp() ? ranks.count(Unknown.class) : 0;
-    boolean isWhole = ranks.count(Running.class) + unknown + completed + stopping == size;
+    int unplaced = world.members().countUnplaced();
+    boolean isWhole =
+        ranks.count(Running.class) + unknown + completed + stopping + unplaced == size;
     boolean hasLateRanks =
         ranks.count(Unknown.class) > 0 && world.failures().unreachableSince().findAny().isPresent();
     if (hasLateRanks
         || hasLostRanks(world)
         || unhealthy(world).findAny().isPresent()
-        || world.members().hasFailures()) {
+        || world.members().hasFailures()
+        || (unplaced > 0 && world.members().lacksShard())) {
       return new WorldStatus.Unhealthy(now);
     }
-    return isWhole && !world.members().isAnyLoading()
-        ? new WorldStatus.Live()
-        : world.status().isUp() ? new WorldStatus.Updating() : new WorldStatus.Unhealthy(now);
+    if (isWhole && !world.members().isAnyLoading()) {
+      return unplaced == 0 ? new WorldStatus.Live() : new WorldStatus.Degraded();
+    }
+    return world.status().isUp() ? new WorldStatus.Updating() : new WorldStatus.Unhealthy(now);
+  }
+
+  private static boolean isSettled(WorldStatus status) {
+    return status instanceof WorldStatus.Live || status instanceof WorldStatus.Degraded;
   }
 
   private static boolean hasLostRanks(WorldState world) {

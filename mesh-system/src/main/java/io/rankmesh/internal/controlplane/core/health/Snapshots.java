@@ -6,6 +6,7 @@ import io.rankmesh.admin.HostInfo;
 import io.rankmesh.admin.PendingRanks;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.ProcInfo;
+import io.rankmesh.admin.ServiceNode;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
@@ -64,7 +65,7 @@ public record Snapshots(MeshState state) {
       }
     }
     procs.removeIf(proc -> !filter.matchesProc(proc.labels()));
-    WorldSnapshot summary = summary(world);
+    WorldSnapshot summary = summary(world, List.copyOf(world.lastPlan().nodes().values()));
     List<PendingRanks> runs =
         world.shape().isKnown() ? pending.upTo(world.shape().size()) : List.of();
     return summary.with(hosts(world), procs, runs).with(summary.problems());
@@ -72,6 +73,10 @@ public record Snapshots(MeshState state) {
 
   /** Returns the world without its hosts and ranks. */
   WorldSnapshot summary(WorldState world) {
+    return summary(world, List.of());
+  }
+
+  private WorldSnapshot summary(WorldState world, List<ServiceNode> nodes) {
     return new WorldSnapshot(
         world.id(),
         world.uid(),
@@ -79,6 +84,7 @@ public record Snapshots(MeshState state) {
         world.status(),
         world.labels(),
         List.of(),
+        nodes,
         List.of(),
         List.of(),
         Causes.of(state, world),

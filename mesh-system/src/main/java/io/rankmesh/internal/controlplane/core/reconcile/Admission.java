@@ -134,12 +134,20 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
           world.id(), "there are no ranks " + selected, "choose from 0 to " + (size - 1));
     }
     RankSet ranks = selected.isEmpty() ? RankSet.range(0, size) : selected;
-    OptionalInt unplaced = ranks.stream().filter(world.ranks()::isUnplaced).findFirst();
+    // A replica without a place has nothing to restart, and must not block the others.
+    RankSet placed =
+        RankSet.of(ranks.stream().filter(rank -> world.lastPlan().whyUnplaced(rank).isEmpty()));
+    if (placed.isEmpty()) {
+      int first = ranks.runs().get(0);
+      String why = world.lastPlan().whyUnplaced(first).orElseThrow().explanation(Optional.empty());
+      return refuse(world, List.of(world.id().proc(first) + " has no place, because " + why));
+    }
+    OptionalInt unplaced = placed.stream().filter(world.ranks()::isUnplaced).findFirst();
     if (unplaced.isPresent()) {
       ProcId proc = world.id().proc(unplaced.getAsInt());
       return refuse(world, List.of(proc + " is waiting for a host"));
     }
-    List<ProcSlot> slots = world.sharingJvmWith(world.ranks().get(ranks));
+    List<ProcSlot> slots = world.sharingJvmWith(world.ranks().get(placed));
     Optional<ProcSlot> lost = slots.stream().filter(world.ranks()::mayStillRun).findFirst();
     if (lost.isPresent()) {
       return mayStillRun(lost.get().proc());
@@ -191,7 +199,7 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
                   .map(target -> "the host on " + target.node() + " can't")
                   .orElse("no other host can")
               + " take these ranks",
-          "use a host that has declared the service, is not leaving, and has not just failed to start them");
+          "use a host that has declared the service, has room and no replica of their shards, is not leaving, and has not just failed to start ranks");
     } else if (plan.size() < slots.size()) {
       List<String> homeless =
           slots.stream()

@@ -177,7 +177,7 @@ public record ChangeTracker(MeshState state) {
    */
   List<String> remaining(WorldState world, ChangeLog.Open change) {
     List<String> lines = new ArrayList<>();
-    int unplaced = world.ranks().countUnplaced();
+    int unplaced = world.lacksHosts() ? world.ranks().countUnplaced() : 0;
     long homeless = (long) unplaced + world.ranks().get(world.queue().needHost().toSet()).size();
     long hosts = (homeless + world.procsPerHost() - 1) / world.procsPerHost();
     if (hosts > 0) {
@@ -206,7 +206,7 @@ public record ChangeTracker(MeshState state) {
       return slot.proc() + ": waiting for other procs to stop";
     }
     String doing =
-        world.delayedMoves().stream()
+        world.lastPlan().delayedMoves().stream()
             .filter(delay -> slot.state().isActive() && delay.ranks().contains(slot.rank()))
             .map(delay -> "waiting, because " + delay.explanation())
             .findAny()

@@ -203,8 +203,12 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
       }
     }
     return haveExited
-        && state.worlds().stream()
-            .noneMatch(world -> world.isService() && world.ranks().count(Starting.class) > 0);
+        && state.worlds().stream().noneMatch(world -> world.isService() && isAboutToStart(world));
+  }
+
+  private static boolean isAboutToStart(WorldState service) {
+    return service.ranks().count(Starting.class) > 0
+        || (service.isConverging() && service.members().awaitsPlan());
   }
 
   /**
@@ -248,10 +252,7 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
       return world.hosts().processesOn(host).isEmpty();
     }
     boolean mayLose = isForced(host) && !world.respawns();
-    boolean isMoving =
-        world.isService()
-            ? world.ranks().count(Starting.class) > 0
-            : isMoving(world, isForced(host));
+    boolean isMoving = world.isService() ? isAboutToStart(world) : isMoving(world, isForced(host));
     return !isMoving
         && world.hosts().processesOn(host).stream()
             .allMatch(slot -> mayLose && slot.state().isActive());

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.controlplane.core.reconcile;
 
+import io.rankmesh.internal.controlplane.core.allocation.Allocator;
+import io.rankmesh.internal.controlplane.core.allocation.Snapshot;
 import io.rankmesh.internal.controlplane.core.state.HostPool;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
@@ -33,7 +35,7 @@ import java.util.stream.Stream;
  *       waits, and the world keeps its regular layout.
  * </ol>
  *
- * <p>The ranks of a service never wait for room, and {@link ServicePlacement} selects their hosts.
+ * <p>The {@link Allocator} selects the hosts for the ranks of services.
  */
 final class Placement {
   private final MeshState state;
@@ -53,9 +55,6 @@ final class Placement {
 
   /** Chooses a host for each of these ranks. Omits the ranks for which no host has room. */
   static Map<Integer, Target> of(MeshState state, WorldState world, Collection<Integer> ranks) {
-    if (world.isService() && !ranks.isEmpty()) {
-      return onHosts(state, world, new ServicePlacement(state, world).place(ranks));
-    }
     Placement placement = new Placement(state, world);
     ranks.forEach(placement::place);
     return placement.plan;
@@ -66,9 +65,6 @@ final class Placement {
    * room.
    */
   static Map<Integer, Target> ofUnplaced(MeshState state, WorldState world) {
-    if (world.isService()) {
-      return of(state, world, world.ranks().unplaced().boxed().toList());
-    }
     Placement placement = new Placement(state, world);
     Iterator<Integer> ranks = world.ranks().unplaced().iterator();
     boolean hasRoom = true;
@@ -89,7 +85,9 @@ final class Placement {
       Collection<ProcSlot> slots,
       Predicate<HostNode> isPermitted) {
     if (world.isService()) {
-      return onHosts(state, world, new ServicePlacement(state, world).evacuate(slots, isPermitted));
+      Snapshot snapshot = AllocatorInput.of(state, /* isJoining= */ false);
+      List<Integer> ranks = slots.stream().map(ProcSlot::rank).toList();
+      return onHosts(state, world, Allocator.move(snapshot, world.id(), ranks, isPermitted));
     }
     Placement placement = new Placement(state, world);
     if (world.restartsJointly() && !slots.isEmpty()) {

@@ -33,8 +33,8 @@ import java.util.Optional;
  * <p>It is level-triggered: a decision depends on the state of a rank and on its goal, never on the
  * input that changed them. So operations and failures may overlap in any order, and a new control
  * plane continues by looking at each rank once. It looks only at the ranks in the {@link
- * WorkQueue}, so the cost of an input does not depend on the size of a world. Only the moves of
- * services need a view of all ranks, so {@link Services} plans them in rounds.
+ * WorkQueue}, so the cost of an input does not depend on the size of a world. Only the starts and
+ * moves of services need a view of all ranks, so {@link Services} plans them in rounds.
  */
 public record Reconciler(
     MeshState state,
@@ -77,7 +77,6 @@ public record Reconciler(
   private void reconcileService(WorldState world, Instant now) {
     services.planSoon(world);
     if (world.isConverging()) {
-      services.moves().cancelFailed(world);
       drains.stopForcedRanks(world);
       reconcile(world, now);
       evictions.review(world, now);
@@ -106,8 +105,12 @@ public record Reconciler(
         }
       }
       launcher.stop(world, toStop);
-      place(world, toPlace);
-      if (queue.dirty().isEmpty()) {
+      if (world.isService()) {
+        services.moves().proceed(world, toPlace, now);
+      } else {
+        place(world, toPlace);
+      }
+      if (queue.dirty().isEmpty() && !world.isService()) {
         launch(world, now);
       }
     } while (!queue.dirty().isEmpty());
@@ -269,9 +272,7 @@ public record Reconciler(
     if (isJoint && world.lacksHosts()) {
       return;
     }
-    if (!world.isService()) { // ServiceMoves decides when the members of a service stop
-      launcher.stop(world, takeReadyToStop(world));
-    }
+    launcher.stop(world, takeReadyToStop(world));
     boolean isStopping = world.ranks().count(Stopping.class) > 0;
     if (!world.group().isHeld() && !(isJoint && isStopping)) {
       launcher.start(world, world.ranks().get(queue.readyToStart().take()), now);

@@ -3,13 +3,14 @@ package io.rankmesh.internal.controlplane.core.reconcile;
 import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.WaitReason;
 import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.internal.controlplane.core.state.HostPool;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState;
-import io.rankmesh.internal.controlplane.core.state.ServiceMembers;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.ServiceLayout;
@@ -40,11 +41,11 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Creates a world for each service that hosts declare, and tells these hosts what to prepare and
- * when they are ready. {@link ServiceMoves} moves the ranks, and the {@link Reconciler} does the
- * rest.
+ * when they are ready. {@link ServiceMoves} starts and moves the ranks.
  *
  * <p>Declarations are not stored. Each host repeats them whenever it announces itself, so a service
  * also returns in a mesh that has lost its stores.
@@ -124,9 +125,29 @@ public final class Services {
       witnesses.remove(host.clusterNode());
     }
     if (state.hosts().contains(host)) {
+      state.hosts().hasResources(host, announcement.resources());
+      if (heraldsChange(announcement)) {
+        moves.postpone();
+      }
       announcement.services().forEach((service, report) -> record(host, service, report));
       Optional.ofNullable(plans.get(host.clusterNode())).ifPresent(state::emit);
     }
+  }
+
+  /**
+   * Returns whether other nodes are likely to follow what a host has just done. After a new
+   * declaration, they may make it too. When it becomes ready in an update, an old one may stop.
+   */
+  private boolean heraldsChange(HostMessage.Announcement announcement) {
+    List<ServiceReport> before =
+        state.hosts().declarations().values().stream()
+            .flatMap(hosts -> Stream.ofNullable(hosts.get(announcement.host())))
+            .toList();
+    Collection<ServiceReport> now = announcement.services().values();
+    return now.size() > before.size()
+        || (now.stream().allMatch(ServiceReport::isReady)
+            && !before.stream().allMatch(ServiceReport::isReady)
+            && state.hosts().haveMixedVersions());
   }
 
   private void record(HostNode host, WorldId service, ServiceReport report) {
@@ -136,7 +157,7 @@ public final class Services {
         slot -> List.of(world.get().members().isLoading(slot), world.get().members().failure(slot));
     Map<ProcSlot, List<?>> before = slots.stream().collect(Collectors.toMap(slot -> slot, shown));
     if (!state.hosts().declare(host, service, report).equals(Optional.of(report))) {
-      world.ifPresent(it -> it.queue().retryPlacement());
+      world.ifPresentOrElse(state::wake, moves::reconsider); // a stopped service may free room
       slots.stream()
           .filter(slot -> !shown.apply(slot).equals(before.get(slot)))
           .forEach(slot -> world.get().unpublished().rank(slot.rank()));
@@ -150,6 +171,9 @@ public final class Services {
     plans.remove(node);
     confirmations.forget(node);
     witnesses.remove(node);
+    if (state.hosts().haveMixedVersions()) {
+      moves.postpone(); // an update may be about to start its successor
+    }
     state.hostUsable(); // a rebalance may have waited for this node to leave
   }
 
@@ -167,7 +191,7 @@ public final class Services {
               if (!exists(service)
                   && !state.isStopping(service)
                   && state.unconfirmedHosts(service).isEmpty()) {
-                create(service, hosts.values().stream().map(ServiceReport::layout).toList(), now);
+                create(service, hosts, now);
               }
             });
   }
@@ -176,7 +200,8 @@ public final class Services {
    * Creates a service with the layout that most hosts have declared. First waits briefly for
    * further declarations, so that its ranks need not move right after their start.
    */
-  private void create(WorldId service, Collection<ServiceLayout> declared, Instant now) {
+  private void create(WorldId service, Map<HostNode, ServiceReport> reports, Instant now) {
+    List<ServiceLayout> declared = reports.values().stream().map(ServiceReport::layout).toList();
     ServiceLayout layout =
         declared.stream()
             .distinct()
@@ -184,12 +209,22 @@ public final class Services {
             .orElseThrow();
     Duration soFar = waited.getOrDefault(service, Duration.ZERO);
     boolean awaitsHosts =
-        soFar.isZero() && declared.size() < Math.min(layout.maxHosts(), state.hosts().all().size());
+        soFar.compareTo(state.limits().rebalanceDelay().dividedBy(2)) < 0
+            && declared.size() < layout.shape().size()
+            && mayOthersDeclare(reports.keySet());
     if (!awaitsHosts && !mayStillRun(service, soFar)) {
       admission.upsert(request(service, layout, now), now);
     } else if (!waited.containsKey(service)) {
       await(service, Duration.ZERO);
     }
+  }
+
+  /** Returns whether further hosts have the version of one of these, and so probably its code. */
+  private boolean mayOthersDeclare(Set<HostNode> hosts) {
+    HostPool pool = state.hosts();
+    Set<String> versions = hosts.stream().map(pool::versionOf).collect(Collectors.toSet());
+    return pool.all().stream()
+        .anyMatch(other -> !hosts.contains(other) && versions.contains(pool.versionOf(other)));
   }
 
   /**
@@ -224,7 +259,7 @@ public final class Services {
         new WorldUid(state.epoch().value() + "-" + state.nextNumber(now)),
         service,
         layout.shape(),
-        layout.shape().size() / layout.maxHosts(),
+        /* procsPerHost= */ 1,
         new Environment.Service(),
         layout.labels(),
         Labels.none(),
@@ -287,7 +322,7 @@ public final class Services {
         if (!arriving.isEmpty() && world.members().on(host, ServiceReport::hasPreparation)) {
           plan.arriving().put(world.id(), arriving);
         }
-        if (isReady(world, host)) {
+        if (requireNonNull(world.lastPlan().nodes().get(host)).whyNotReady().isEmpty()) {
           plan.ready().add(world.id());
         }
       }
@@ -308,63 +343,15 @@ public final class Services {
     }
     IntStream starting =
         world.ranks().on(own.get()).stream()
-            .filter(slot -> !slot.hasProcess() || slot.state() instanceof RankState.Starting)
+            .filter(slot -> slot.state() instanceof RankState.Starting)
             .mapToInt(ProcSlot::rank);
     return RankSet.of(IntStream.concat(world.goal().reservedOn(own.get()).stream(), starting));
   }
 
   /**
-   * Returns whether a host has started the ranks that are meant for it, as far as that depends on
-   * this host.
-   */
-  private boolean isReady(WorldState world, HostNode host) {
-    ServiceMembers members = world.members();
-    ServiceReport report = members.on(host).orElseThrow();
-    if (report.isReady()) {
-      return true;
-    }
-    boolean isUnproven =
-        report.serving().isEmpty()
-            && (!report.failing().isEmpty()
-                || isReleaseOnTrial(world, host)
-                || (report.hasPreparation() && !moves.isMembershipStable()));
-    return state.hosts().isUsable(host, world)
-        && !isUnproven
-        && !members.isSuspect(host)
-        && !isStarting(world, host);
-  }
-
-  /**
-   * Returns whether a rolling update is starting the first members on hosts of this host's version,
-   * so that it is not yet known whether that version can run the service.
-   */
-  private boolean isReleaseOnTrial(WorldState world, HostNode host) {
-    ServiceMembers members = world.members();
-    List<HostNode> alike =
-        members.hosts().filter(other -> state.hosts().haveSameVersion(other, host)).toList();
-    return alike.size() < members.hosts().count()
-        && alike.stream().noneMatch(other -> members.on(other, ServiceReport::hasSettledMembers))
-        && alike.stream()
-            .filter(other -> state.hosts().isUsable(other, world))
-            .anyMatch(other -> isStarting(world, other));
-  }
-
-  /**
-   * Returns whether members are about to start on a host, are loading there, or have started so
-   * recently that their start may still fail.
-   */
-  private static boolean isStarting(WorldState world, HostNode host) {
-    ServiceMembers members = world.members();
-    return members.on(host, ServiceReport::isSettling)
-        || world.ranks().get(arriving(world, host)).stream()
-            .anyMatch(slot -> !members.isBlockedByFailure(slot))
-        || world.hosts().processesOn(host).stream().anyMatch(members::isLoading);
-  }
-
-  /**
    * Returns whether a host that is shutting down should keep serving for now. It should if it
-   * serves a rank of a service with a preparation or replicas, and another host may take that rank
-   * over. A host on which starts have failed counts too, because it may still recover.
+   * serves a rank of a service with a preparation or replicas, and that rank or another replica of
+   * its shard may still come to serve elsewhere.
    */
   public boolean gainsByWaiting(HostNode host) {
     return state.services().stream()
@@ -377,6 +364,24 @@ public final class Services {
                 !unannounced.isEmpty()
                     || !world.members().hosts().allMatch(state.hosts()::isGivingUpRanks))
         .anyMatch(
-            world -> world.hosts().processesOn(host).stream().anyMatch(world.members()::isServing));
+            world ->
+                world.hosts().processesOn(host).stream()
+                    .filter(world.members()::isServing)
+                    .anyMatch(
+                        slot ->
+                            mayFindPlace(world, slot)
+                                || world.members().awaitsReplica(slot, Set.of())));
+  }
+
+  /**
+   * Returns whether a rank may still get another host. The last plan's refusal does not count if
+   * anything has changed since, or if hosts that are silent or unannounced may turn out to have
+   * room.
+   */
+  private boolean mayFindPlace(WorldState world, ProcSlot slot) {
+    return !unannounced.isEmpty()
+        || !changed.isEmpty()
+        || world.lastPlan().refused().getOrDefault(slot.rank(), WaitReason.NO_HOST)
+            == WaitReason.NO_HOST;
   }
 }

@@ -6,9 +6,9 @@
  * and has {@code Launcher} stop and start procs. {@code ChangeTracker} decides the outcome of a
  * change.
  *
- * <p>{@code Services} creates the worlds of services. {@code ServiceMoves} moves their ranks to the
- * hosts that {@code ServicePlacement} selects, after {@code Confirmations} from the hosts
- * concerned.
+ * <p>{@code Services} creates the worlds of services. {@code ServiceMoves} starts and moves their
+ * ranks as the package {@code allocation} plans it. {@code Switches} stops the old members, after
+ * {@code Confirmations} from the hosts concerned.
  */
 @InternalApi
 package io.rankmesh.internal.controlplane.core.reconcile;

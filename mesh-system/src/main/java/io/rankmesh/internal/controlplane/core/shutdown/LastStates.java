@@ -46,6 +46,7 @@ final class LastStates {
         status(state, after),
         state.labels(),
         state.hosts(),
+        List.of(),
         List.copyOf(procs.values()),
         state.pending(),
         problems(shutdown, after),

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.HostResources;
 import io.rankmesh.internal.protocol.ServiceReport;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.topology.WorldId;
@@ -34,10 +35,11 @@ public final class HostPool {
   /** Maximum number of hosts that an error lists. */
   private static final int MAX_LISTED = 20;
 
-  private static final Version NO_VERSION = Version.parse("0");
+  private static final AppVersion NO_VERSION = new AppVersion("", Version.parse("0"));
 
   private final Map<String, Entry> byNode = new HashMap<>();
-  private final Map<ClusterNode, Version> versions = new HashMap<>();
+  private final Map<ClusterNode, AppVersion> versions = new HashMap<>();
+  private final Map<HostNode, HostResources> resources = new HashMap<>();
   private final Map<ClusterNode, Instant> unreachable = new HashMap<>();
   private final Map<HostNode, String> faults = new LinkedHashMap<>();
   private final Map<HostNode, Boolean> drains = new LinkedHashMap<>();
@@ -49,6 +51,9 @@ public final class HostPool {
   private final Map<WorldId, Integer> usedSpares = new HashMap<>();
 
   private record Entry(HostNode host, Set<WorldId> worlds) {}
+
+  /** The version of a host as it was given, and its place in the order of versions. */
+  private record AppVersion(String text, Version order) {}
 
   /** Returns the host on the node, if any. */
   public Optional<HostNode> on(String node) {
@@ -82,6 +87,7 @@ public final class HostPool {
     Entry entry = byNode.remove(node);
     if (entry != null) {
       versions.remove(entry.host.clusterNode());
+      resources.remove(entry.host);
       declarations.values().forEach(hosts -> hosts.remove(entry.host));
       declarations.values().removeIf(Map::isEmpty);
       delist(entry);
@@ -91,20 +97,41 @@ public final class HostPool {
   /** Sets the version of a host, which may not have announced itself yet. */
   public void hasVersion(ClusterNode node, String version) {
     try {
-      versions.put(node, Version.parse(version));
+      versions.put(node, new AppVersion(version, Version.parse(version)));
     } catch (IllegalArgumentException e) {
-      versions.remove(node); // an application that embeds a host may use any text
+      // An application that embeds a host may use any text.
+      versions.put(node, new AppVersion(version, NO_VERSION.order));
     }
   }
 
   /** Returns the order of hosts by version, the newest first. */
   public Comparator<HostNode> newestFirst() {
     return Comparator.comparing(
-        host -> versions.getOrDefault(host.clusterNode(), NO_VERSION), Comparator.reverseOrder());
+        host -> versions.getOrDefault(host.clusterNode(), NO_VERSION).order,
+        Comparator.reverseOrder());
   }
 
-  public boolean haveSameVersion(HostNode one, HostNode other) {
-    return newestFirst().compare(one, other) == 0;
+  public String versionOf(HostNode host) {
+    return versions.getOrDefault(host.clusterNode(), NO_VERSION).text;
+  }
+
+  /** Returns whether the hosts that have declared services differ in their versions. */
+  public boolean haveMixedVersions() {
+    return declarations.values().stream()
+            .flatMap(hosts -> hosts.keySet().stream())
+            .map(this::versionOf)
+            .distinct()
+            .count()
+        > 1;
+  }
+
+  /** Records what a registered host offers to services. */
+  public void hasResources(HostNode host, HostResources offered) {
+    resources.put(host, offered);
+  }
+
+  public HostResources resourcesOf(HostNode host) {
+    return resources.getOrDefault(host, HostResources.NONE);
   }
 
   /** Records the state of a service on a registered host, and returns the previous one. */
@@ -144,6 +171,10 @@ public final class HostPool {
     change(node, () -> leaving.add(node));
   }
 
+  public boolean isLeaving(ClusterNode node) {
+    return leaving.contains(node);
+  }
+
   /** Returns a node that is shutting down in order. */
   public Optional<ClusterNode> anyLeavingNode() {
     return leaving.stream().findFirst();
@@ -151,7 +182,7 @@ public final class HostPool {
 
   /** Returns whether a host is being drained, or its node is shutting down. */
   public boolean isGivingUpRanks(HostNode host) {
-    return isDraining(host) || leaving.contains(host.clusterNode());
+    return isDraining(host) || isLeaving(host.clusterNode());
   }
 
   public boolean isUnreachable(ClusterNode node) {

@@ -179,6 +179,19 @@ public final class RankTable {
             next));
   }
 
+  /** Takes a rank that has no process off its host. */
+  public void unassign(int rank) {
+    ProcSlot slot = requireNonNull(slots.get(rank));
+    put(
+        new ProcSlot(
+            slot.proc(),
+            Optional.empty(),
+            slot.incarnation(),
+            Optional.empty(),
+            slot.lostIncarnation(),
+            slot.state()));
+  }
+
   /**
    * Accepts a proc that no host of this world was asked to start. It replaces an older incarnation.
    */

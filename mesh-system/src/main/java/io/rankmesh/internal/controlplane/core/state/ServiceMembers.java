@@ -1,7 +1,10 @@
 package io.rankmesh.internal.controlplane.core.state;
 
+import io.rankmesh.admin.ServiceNode;
+import io.rankmesh.admin.WaitReason;
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.internal.protocol.ServiceReport;
 import io.rankmesh.topology.RankSet;
 import java.util.ArrayList;
@@ -13,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -53,6 +57,10 @@ public record ServiceMembers(HostPool pool, WorldState world) {
     return runs(slot, any -> true) && !isServing(slot) && !isFailing(slot);
   }
 
+  private boolean isQueued(ProcSlot slot) {
+    return isLoading(slot) && runs(slot, report -> report.loads().queued().contains(slot.rank()));
+  }
+
   private boolean runs(ProcSlot slot, Predicate<ServiceReport> condition) {
     return slot.state() instanceof RankState.Running
         && slot.host().flatMap(this::on).filter(condition).isPresent();
@@ -76,9 +84,12 @@ public record ServiceMembers(HostPool pool, WorldState world) {
         : whyStuck(slot);
   }
 
-  /** Returns the host that has yet to prepare a rank before its move, if any. */
+  /**
+   * Returns the host that has yet to prepare a rank before its move, if any. A rank whose load has
+   * not even begun on its old host loses nothing by moving at once.
+   */
   public Optional<HostNode> awaitedPreparation(ProcSlot slot) {
-    return slot.state().isActive() && world.goal().isMoving(slot.rank())
+    return slot.state().isActive() && world.goal().isMoving(slot.rank()) && !isQueued(slot)
         ? world
             .hosts()
             .next(slot.rank())
@@ -94,28 +105,26 @@ public record ServiceMembers(HostPool pool, WorldState world) {
   /**
    * Returns whether a planned stop of a member must wait, because it is the last of several
    * replicas that serves. The stop waits even if the other replicas keep failing, because this
-   * member might fail in the same way when it starts again.
+   * member might fail in the same way when it starts again. It does not wait for replicas that have
+   * no place.
    *
    * @param stopping the ranks that are about to be stopped
    */
   public boolean awaitsReplica(ProcSlot slot, Set<Integer> stopping) {
     return isServing(slot)
-        && otherReplicas(slot).findAny().isPresent()
+        && world.layout().otherReplicas(slot.rank()).anyMatch(this::isExpected)
         && steadyReplicas(slot, stopping).findAny().isEmpty();
+  }
+
+  /** Returns whether a rank runs, or will start without any other rank having to stop. */
+  private boolean isExpected(int rank) {
+    return world.lastPlan().whyUnplaced(rank).orElse(WaitReason.NODE_JOINED)
+        == WaitReason.NODE_JOINED;
   }
 
   /** Returns the other replicas of a rank that serve, apart from those that are about to stop. */
   public Stream<ProcSlot> steadyReplicas(ProcSlot slot, Set<Integer> stopping) {
     return otherReplicas(slot).filter(other -> !stopping.contains(other.rank()) && isSteady(other));
-  }
-
-  /**
-   * Returns whether a member can't move until a failure has been mended: its own or a replica's.
-   */
-  public boolean isBlockedByFailure(ProcSlot slot) {
-    return whyStuck(slot).isPresent()
-        || (awaitsReplica(slot, Set.of())
-            && otherReplicas(slot).anyMatch(other -> failure(other).isPresent()));
   }
 
   private Stream<ProcSlot> otherReplicas(ProcSlot slot) {
@@ -127,6 +136,33 @@ public record ServiceMembers(HostPool pool, WorldState world) {
     return isServing(slot)
         && runs(slot, ServiceReport::hasSettledMembers)
         && slot.host().filter(host -> pool.isUnreachable(host.clusterNode())).isEmpty();
+  }
+
+  /** Returns the number of ranks that have no place. */
+  public int countUnplaced() {
+    return world.isService()
+        ? (int) IntStream.range(0, world.shape().size()).filter(this::isUnplaced).count()
+        : 0;
+  }
+
+  /** Returns whether all replicas of some shard have no place. */
+  public boolean lacksShard() {
+    ServiceLayout layout = world.layout();
+    return IntStream.range(0, layout.shards().size())
+        .anyMatch(shard -> layout.ranksOf(shard).allMatch(this::isUnplaced));
+  }
+
+  private boolean isUnplaced(int rank) {
+    return world
+        .ranks()
+        .get(rank)
+        .filter(slot -> slot.hasProcess() || slot.hostRank().isPresent())
+        .isEmpty();
+  }
+
+  /** Returns whether a rank has lost its proc, and no plan has dealt with that yet. */
+  public boolean awaitsPlan() {
+    return slots().anyMatch(slot -> !slot.hasProcess() && slot.hostRank().isPresent());
   }
 
   public boolean isAnyLoading() {
@@ -147,39 +183,13 @@ public record ServiceMembers(HostPool pool, WorldState world) {
 
   // Hosts
 
-  /**
-   * Returns whether a host may get a rank: it is usable, and has not recently failed to start that
-   * rank.
-   */
-  public boolean accepts(HostNode host, int rank) {
-    return pool.isUsable(host, world)
-        && !on(
-            host,
-            report -> report.failed().isBackingOff() && report.failed().ranks().contains(rank));
-  }
-
-  /**
-   * Returns whether a host may itself be the reason why ranks have failed to start on it. A rank
-   * that has also failed on all ready hosts, for example because its data is corrupt, does not
-   * count against the host.
-   */
-  public boolean isSuspect(HostNode host) {
-    return on(host, own -> own.failed().ranks().stream().anyMatch(this::mayStartElsewhere));
-  }
-
-  private boolean mayStartElsewhere(int rank) {
-    return hosts()
-        .anyMatch(
-            other ->
-                on(other, report -> report.isReady() && !report.failed().ranks().contains(rank)));
-  }
-
-  /**
-   * Returns whether a host should get only the ranks that no other host can take, because ranks
-   * have recently failed to start on it and the host itself may be the cause.
-   */
-  public boolean isAvoided(HostNode host) {
-    return on(host, report -> report.failed().isBackingOff()) && isSuspect(host);
+  /** Returns whether failures keep a host from getting ranks, or from becoming ready. */
+  private boolean hasFailedStarts(HostNode host) {
+    ServiceReport.FailedStarts failed = on(host).orElseThrow().failed();
+    Optional<WaitReason> whyNotReady =
+        Optional.ofNullable(world.lastPlan().nodes().get(host)).flatMap(ServiceNode::whyNotReady);
+    return failed.isBackingOff()
+        || (!failed.ranks().isEmpty() && whyNotReady.equals(Optional.of(WaitReason.FAILED_START)));
   }
 
   /** Describes the failed starts of a host that has reported some. */
@@ -192,20 +202,16 @@ public record ServiceMembers(HostPool pool, WorldState world) {
         host.node(), RankSet.of(ranks), on(host).orElseThrow().failed().error());
   }
 
-  /** Lists the stuck members, the failed starts, the delayed moves and the loads, in that order. */
+  /**
+   * Lists the ranks without a place, the stuck members, the failed starts, the delayed moves and
+   * the loads, in that order. Callers rely on the first, so these must survive a cut of the list.
+   */
   public Stream<WorldCause> causes() {
     return Stream.of(
+            world.lastPlan().unplaced().stream(),
             slots().flatMap(slot -> whyStuck(slot).stream()),
-            hosts()
-                .filter(
-                    host ->
-                        on(
-                            host,
-                            report ->
-                                report.failed().isBackingOff()
-                                    || (!report.isReady() && isSuspect(host))))
-                .map(this::cannotStart),
-            world.delayedMoves().stream(),
+            hosts().filter(this::hasFailedStarts).map(this::cannotStart),
+            world.lastPlan().delayedMoves().stream(),
             loading(slot -> slot.host().filter(any -> isLoading(slot)), /* isAhead= */ false),
             loading(this::awaitedPreparation, /* isAhead= */ true))
         .flatMap(causes -> causes);

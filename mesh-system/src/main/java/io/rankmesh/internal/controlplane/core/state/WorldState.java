@@ -1,7 +1,6 @@
 package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.protocol.ServiceLayout;
@@ -49,7 +48,7 @@ public final class WorldState {
       new WorldRecord.Group(Optional.empty(), RestartCounts.NONE, false);
   private WorldStatus status = new WorldStatus.AwaitingCreation();
   private boolean hasBeenLive;
-  private List<WorldCause.MoveDelayed> delayedMoves = List.of();
+  private LastPlan lastPlan = LastPlan.NONE;
   private Optional<Instant> evictionAt = Optional.empty();
   private Duration evictionTimeout = Duration.ZERO;
 
@@ -115,16 +114,17 @@ public final class WorldState {
     return new ServiceMembers(mesh.hosts(), this);
   }
 
-  /** Returns the moves of a service that the last round of planning has held back. */
-  public List<WorldCause.MoveDelayed> delayedMoves() {
-    return delayedMoves;
+  public LastPlan lastPlan() {
+    return lastPlan;
   }
 
-  public void delayedMoves(List<WorldCause.MoveDelayed> next) {
-    if (!next.equals(delayedMoves)) {
-      delayedMoves = next;
+  /** Records the result of a round of planning. */
+  public void lastPlan(LastPlan next) {
+    if (!next.unplaced().equals(lastPlan.unplaced())
+        || !next.delayedMoves().equals(lastPlan.delayedMoves())) {
       unpublished.status();
     }
+    lastPlan = next;
   }
 
   public RestartBudget budget() {
@@ -154,7 +154,7 @@ public final class WorldState {
 
   public void status(WorldStatus next) {
     status = next;
-    hasBeenLive |= next instanceof WorldStatus.Live;
+    hasBeenLive |= next instanceof WorldStatus.Live || next instanceof WorldStatus.Degraded;
     unpublished.status();
   }
 
@@ -319,9 +319,12 @@ public final class WorldState {
     return runsPrograms() && !restartsJointly();
   }
 
-  /** Returns whether the next incarnation of a rank has no usable host. */
+  /**
+   * Returns whether the world can't go on until a rank gets a usable host. A service never waits
+   * for that.
+   */
   public boolean lacksHosts() {
-    return ranks.countUnplaced() > 0 || !queue.needHost().isEmpty();
+    return !isService() && (ranks.countUnplaced() > 0 || !queue.needHost().isEmpty());
   }
 
   public Optional<ProcSlot> slot(ProcId proc) {

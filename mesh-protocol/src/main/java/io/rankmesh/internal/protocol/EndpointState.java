@@ -7,12 +7,12 @@ import io.rankmesh.protocol.proc.ProcMessage.FindMember;
  * Reply to {@link FindMember}: the state of the endpoint at which a member of an actor mesh
  * receives the data of its collectives.
  */
-public sealed interface MemberState extends ProtocolMessage {
+public sealed interface EndpointState extends ProtocolMessage {
   /** The proc knows no such actor. */
-  record NotSpawned() implements MemberState {}
+  record NotSpawned() implements EndpointState {}
 
   /** The actor is running, and has not opened the endpoint yet. */
-  record NotOpen() implements MemberState {}
+  record NotOpen() implements EndpointState {}
 
   /**
    * The endpoint is open.
@@ -20,12 +20,12 @@ public sealed interface MemberState extends ProtocolMessage {
    * @param address where its node accepts direct connections; empty for a sender on that node
    * @param endpoint the id of the endpoint on its node
    */
-  record Open(String address, long endpoint) implements MemberState {}
+  record Open(String address, long endpoint) implements EndpointState {}
 
   /**
    * The endpoint will receive nothing more.
    *
    * @param isFailure false if the actor has closed it, or was stopped
    */
-  record Gone(String cause, boolean isFailure) implements MemberState {}
+  record Gone(String cause, boolean isFailure) implements EndpointState {}
 }

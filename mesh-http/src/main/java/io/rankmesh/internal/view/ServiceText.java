@@ -1,0 +1,68 @@
+package io.rankmesh.internal.view;
+
+import io.rankmesh.admin.ServiceNode;
+import io.rankmesh.admin.ServiceStatus;
+import io.rankmesh.admin.ServiceStatus.Replica;
+import io.rankmesh.admin.ServiceStatus.Shard;
+import io.rankmesh.admin.ShardHealth;
+import java.util.List;
+import java.util.Optional;
+
+/** Renders the shards and nodes of a service for a terminal. */
+final class ServiceText {
+  private ServiceText() {}
+
+  static String of(ServiceStatus service) {
+    return Words.blocks(List.of(summary(service), nodes(service), replicas(service)));
+  }
+
+  private static String summary(ServiceStatus service) {
+    return "%s: %s complete, %s with fewer replicas than declared, %s down"
+        .formatted(
+            Words.count(service.shards().size(), "shard"),
+            count(service, ShardHealth.COMPLETE),
+            count(service, ShardHealth.UNDER_REPLICATED),
+            count(service, ShardHealth.DOWN));
+  }
+
+  private static long count(ServiceStatus service, ShardHealth health) {
+    return service.shards().stream().filter(shard -> shard.health() == health).count();
+  }
+
+  private static String nodes(ServiceStatus service) {
+    Table table = new Table("NODE", "ZONE", "VERSION", "PER RANK", "USED", "FREE", "READY");
+    for (ServiceNode node : service.nodes()) {
+      table.row(
+          Words.address(node.node()),
+          node.zone().orElse("-"),
+          node.version(),
+          size(node.rankBytes()),
+          size(node.usedBytes()),
+          size(node.freeBytes()),
+          node.whyNotReady()
+              .map(why -> "no, because " + why.explanation(Optional.empty()))
+              .orElse("yes"));
+    }
+    return table.textOr("");
+  }
+
+  private static Table.Quantity size(long bytes) {
+    return new Table.Quantity(Measures.bytes(bytes));
+  }
+
+  private static String replicas(ServiceStatus service) {
+    Table table = new Table("SHARD", "RANK", "MEMBER", "NODE", "ZONE", "HELD BY");
+    for (Shard shard : service.shards()) {
+      for (Replica replica : shard.replicas()) {
+        table.row(
+            shard.index(),
+            replica.rank(),
+            replica.state(),
+            replica.node().map(Words::address).orElse("-"),
+            replica.zone().orElse("-"),
+            replica.waitsFor().map(Enum::name).orElse("-"));
+      }
+    }
+    return table.text();
+  }
+}

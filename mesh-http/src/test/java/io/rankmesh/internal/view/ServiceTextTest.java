@@ -1,0 +1,67 @@
+package io.rankmesh.internal.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.admin.MemberState;
+import io.rankmesh.admin.ServiceNode;
+import io.rankmesh.admin.ServiceStatus;
+import io.rankmesh.admin.ServiceStatus.Replica;
+import io.rankmesh.admin.ServiceStatus.Shard;
+import io.rankmesh.admin.ShardHealth;
+import io.rankmesh.admin.WaitReason;
+import io.rankmesh.testing.Documentation;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+class ServiceTextTest {
+  private static final ServiceNode A = node(1, "a", Optional.empty());
+  private static final ServiceNode B = node(2, "b", Optional.empty());
+  private static final List<Shard> SHARDS =
+      List.of(
+          new Shard(0, ShardHealth.COMPLETE, List.of(serving(0, A), serving(1, B))),
+          new Shard(1, ShardHealth.UNDER_REPLICATED, List.of(serving(2, A), withoutRoom(3))),
+          new Shard(2, ShardHealth.UNDER_REPLICATED, List.of(withoutRoom(4), serving(5, B))));
+
+  private static ServiceNode node(int number, String zone, Optional<WaitReason> whyNotReady) {
+    return new ServiceNode(
+        "akka://shop@10.0.0.%s:2551".formatted(number),
+        Optional.of(zone),
+        "1.0.0",
+        10L << 30,
+        24L << 30,
+        20L << 30,
+        whyNotReady);
+  }
+
+  private static Replica serving(int rank, ServiceNode on) {
+    return new Replica(
+        rank, MemberState.SERVING, Optional.of(on.node()), on.zone(), Optional.empty());
+  }
+
+  private static Replica withoutRoom(int rank) {
+    return new Replica(
+        rank,
+        MemberState.MISSING,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.of(WaitReason.NO_ROOM));
+  }
+
+  @Test
+  @DisplayName("SA-36: the guide shows the real listing of shards, nodes and reasons")
+  void theGuideShowsTheRealListing() {
+    assertThat(Documentation.blocks("docs/how-to/size-a-cluster.md", "text"))
+        .map(String::strip)
+        .containsExactly(ServiceText.of(new ServiceStatus(SHARDS, List.of(A, B))).strip());
+  }
+
+  @Test
+  void saysWhyANodeIsNotReady() {
+    ServiceNode stalled = node(3, "c", Optional.of(WaitReason.FAILED_START));
+
+    assertThat(ServiceText.of(new ServiceStatus(SHARDS, List.of(stalled))))
+        .contains(WaitReason.FAILED_START.explanation(Optional.empty()));
+  }
+}

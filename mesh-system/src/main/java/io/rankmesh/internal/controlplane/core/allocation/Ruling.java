@@ -1,0 +1,25 @@
+package io.rankmesh.internal.controlplane.core.allocation;
+
+import io.rankmesh.admin.WaitReason;
+
+/** The answer to the question whether a host may take a rank. */
+public sealed interface Ruling {
+  Ruling YES = new Yes();
+
+  record Yes() implements Ruling {}
+
+  /** Any other answer than yes. */
+  sealed interface Objection extends Ruling {
+    WaitReason reason();
+  }
+
+  /** Not now, but the obstacle will go away by itself. A leaving node waits for that. */
+  record Wait(WaitReason reason) implements Objection {}
+
+  /** Not until the cluster changes. Requests to a rank that all hosts refuse fail at once. */
+  record No(WaitReason reason) implements Objection {}
+
+  default boolean isYes() {
+    return this instanceof Yes;
+  }
+}

@@ -1,0 +1,87 @@
+package io.rankmesh.internal.controlplane.core.allocation;
+
+import io.rankmesh.internal.controlplane.core.allocation.ServiceRank.Decision;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+/**
+ * Gives ranks to new hosts in order to test them, so that a broken release is noticed before the
+ * old nodes leave. One rank on one host proves a version. The other ranks move when their node
+ * really leaves, which needs no guess about the order of a rollout.
+ */
+final class Trials {
+  private Trials() {}
+
+  static void plan(Service service) {
+    for (Host host : service.hosts()) {
+      if (host.isUsable() && !host.isReady()) {
+        if (host.isSuspect()) {
+          host.failedRanks()
+              .filter(Trials::canServeAsTest)
+              .forEach(rank -> rank.tryToPlace(host::equals));
+        } else if (host.load() == 0 && needsTrial(host)) {
+          begin(host);
+        }
+      }
+    }
+  }
+
+  private static boolean canServeAsTest(ServiceRank rank) {
+    return rank.isServing() && rank.isAtRest();
+  }
+
+  /**
+   * Without a preparation, each move interrupts a rank. Such a service therefore tests a host only
+   * after a failure on another host of its version.
+   */
+  private static boolean needsTrial(Host host) {
+    if (ofSameVersion(host)
+        .anyMatch(other -> other.isSuspect() && other.report().serving().isEmpty())) {
+      return true;
+    }
+    return host.service().cluster().hasMixedVersions()
+        && host.report().hasPreparation()
+        && !isVersionProven(host)
+        && !isVersionOnTrial(host)
+        && !hasEnoughTrials(host);
+  }
+
+  /** Returns whether members serve on a host of this host's version. */
+  static boolean isVersionProven(Host host) {
+    return ofSameVersion(host).anyMatch(other -> other.report().hasSettledMembers());
+  }
+
+  /** Returns whether the first members of this host's version are on their way. */
+  static boolean isVersionOnTrial(Host host) {
+    return !isVersionProven(host)
+        && ofSameVersion(host)
+            .anyMatch(
+                other -> other.isUsable() && !other.isDoubtful() && Readiness.awaitsRanks(other));
+  }
+
+  /**
+   * With many small services, a rank of each could overload the first node of a release. So it
+   * tests at most twice as many as an old node has ranks, and the next nodes test the others.
+   */
+  private static boolean hasEnoughTrials(Host host) {
+    Cluster cluster = host.service().cluster();
+    long trials = host.room().hosts().stream().filter(other -> other.load() > 0).count();
+    long ranks = cluster.services().stream().mapToInt(service -> service.ranks().size()).sum();
+    return trials * (cluster.usableNodes() - 1) >= 2 * ranks;
+  }
+
+  /** Moves one rank to the host, if possible without bringing two replicas into one zone. */
+  private static void begin(Host host) {
+    host.service().ranks().stream()
+        .filter(rank -> canServeAsTest(rank) && Rules.check(rank, host).isYes())
+        .min(
+            Comparator.comparingInt((ServiceRank rank) -> Preferences.replicasInZone(rank, host))
+                .thenComparing(rank -> rank.host().hasVersionOf(host))
+                .thenComparingInt(rank -> -rank.host().load()))
+        .ifPresent(rank -> rank.decide(Decision.on(host)));
+  }
+
+  private static Stream<Host> ofSameVersion(Host host) {
+    return host.service().hosts().stream().filter(host::hasVersionOf);
+  }
+}

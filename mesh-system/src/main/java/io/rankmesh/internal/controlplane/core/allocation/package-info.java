@@ -1,0 +1,27 @@
+/**
+ * Decides on which hosts the ranks of services run. The {@link
+ * io.rankmesh.internal.controlplane.core.allocation.Allocator} turns a {@code Snapshot} into a
+ * {@code Plan} for each service. It keeps nothing between two calls, reads no clock, and knows
+ * nothing of how a plan is carried out.
+ *
+ * <p>Read the classes in this order:
+ *
+ * <ol>
+ *   <li>{@code Rules} lists what decides whether a host may take a rank, and {@code Preferences}
+ *       which of those hosts is best.
+ *   <li>{@code Cluster}, {@code Service}, {@code Host}, {@code Room} and {@code ServiceRank} are
+ *       what they look at: the snapshot, together with the decisions so far.
+ *   <li>{@code Allocator} has the steps of a plan. It leaves the harder ones to {@code RoomSearch},
+ *       {@code Trials}, {@code Balancer} and {@code Readiness}.
+ * </ol>
+ *
+ * <p>To add a rule, write a class that implements {@code Rule}, add it to {@code Rules}, and test
+ * it in {@code RulesTest}. If none of the constants of {@link io.rankmesh.admin.WaitReason} says
+ * why it objects, add one. Every start and move then obeys the rule, and operators see its reason.
+ *
+ * <p>The rules follow Elasticsearch's allocation deciders.
+ */
+@InternalApi
+package io.rankmesh.internal.controlplane.core.allocation;
+
+import akka.annotation.InternalApi;

@@ -1,0 +1,187 @@
+package io.rankmesh.internal.controlplane.core;
+
+import static io.rankmesh.internal.controlplane.core.Scene.EVAL;
+import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.admin.ServiceStatus;
+import io.rankmesh.admin.ShardHealth;
+import io.rankmesh.admin.WaitReason;
+import io.rankmesh.admin.WorldCause;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.protocol.ChangeReply;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Services whose ranks declare their memory. {@link ServiceHosts} checks at each report that no
+ * host exceeds its capacity.
+ */
+class CapacityTest {
+  private final Scene scene = new Scene();
+  private final ServiceHosts hosts = new ServiceHosts(scene);
+  private Map<WorldId, Shape> services = Map.of(TRAIN, Shape.parse("shard=6,replica=2"));
+
+  CapacityTest() {
+    hosts.hasReplicas = node -> true;
+    hosts.hasPreparation = true;
+    hosts.rankBytes = (node, service) -> 10;
+    hosts.capacity = node -> 30;
+  }
+
+  private void join(String... nodes) {
+    hosts.join(services, "1", nodes);
+  }
+
+  private ServiceStatus status(WorldId service) {
+    return scene.snapshot(service).service().orElseThrow();
+  }
+
+  private List<WorldCause> causes() {
+    return scene.cachedWorld().summary().problems().others();
+  }
+
+  @Test
+  @DisplayName("SA-37: a rank without room waits, says why, and starts when a node is added")
+  void aRankWaitsForRoom() {
+    services = Map.of(TRAIN, Shape.parse("part=4"));
+
+    join("a");
+    assertThat(causes())
+        .containsExactly(new WorldCause.Unplaced(RankSet.range(3, 4), WaitReason.NO_ROOM, false));
+    assertThat(status(TRAIN).health()).isEqualTo(ShardHealth.DOWN);
+    assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Unhealthy.class);
+    assertThat(hosts.isReady("a", TRAIN))
+        .as("or a StatefulSet would never add the next node")
+        .isTrue();
+
+    join("b");
+    assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
+    assertThat(status(TRAIN).nodes())
+        .allMatch(node -> node.usedBytes() == 20 && node.freeBytes() == 10);
+  }
+
+  @Test
+  @DisplayName("SA-37: nodes may differ, and services share them")
+  void servicesShareUnequalNodes() {
+    services = Map.of(TRAIN, Shape.parse("part=3"), EVAL, Shape.parse("part=4"));
+    hosts.rankBytes = (node, service) -> service.equals(TRAIN) ? 20 : 10;
+    hosts.capacity = node -> node.equals("a") ? 70 : 15 * (node.charAt(0) - 'a');
+
+    join("a", "b", "c");
+
+    assertThat(List.of(TRAIN, EVAL)).allMatch(id -> scene.status(id) instanceof WorldStatus.Live);
+  }
+
+  @Test
+  @DisplayName("SA-37: a release whose ranks fit on no node stalls at its first node")
+  void aRankThatIsTooLargeStallsItsRelease() {
+    join("a", "b", "c", "d");
+    hosts.rankBytes = (node, service) -> node.equals("x") ? 31 : 10;
+
+    hosts.join(services, "2", "x");
+
+    assertThat(hosts.isReady("x", TRAIN)).isFalse();
+    assertThat(status(TRAIN).nodes().get(4).whyNotReady()).contains(WaitReason.TOO_LARGE);
+    assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
+  }
+
+  @Test
+  void aServiceThatFitsOnNoNodeSaysSo() {
+    hosts.capacity = node -> 9;
+
+    join("a", "b");
+
+    assertThat(causes())
+        .containsExactly(
+            new WorldCause.Unplaced(RankSet.range(0, 12), WaitReason.TOO_LARGE, false));
+    assertThat(hosts.isReady("a", TRAIN)).isFalse();
+  }
+
+  @Test
+  @DisplayName("SA-38: a second replica gives up its place for a shard that has lost both")
+  void aFirstReplicaEvictsASecond() {
+    join("a", "b", "c", "d");
+    List<String> both =
+        status(TRAIN).shards().get(0).replicas().stream()
+            .map(replica -> replica.node().orElseThrow())
+            .toList();
+
+    both.forEach(hosts::remove);
+
+    assertThat(status(TRAIN).shards())
+        .allMatch(shard -> shard.health() == ShardHealth.UNDER_REPLICATED);
+    assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Degraded());
+  }
+
+  @Test
+  @DisplayName("SA-38: a replica gives up its place only while another one of its shard serves")
+  void anEvictionWaitsForTheOtherReplica() {
+    services = Map.of(TRAIN, Shape.parse("shard=1,replica=2"));
+    hosts.capacity = node -> 10;
+    join("a", "b");
+    hosts.isSilent = "b"::equals;
+    services = Map.of(TRAIN, services.get(TRAIN), EVAL, Shape.of(1));
+
+    join("a", "b");
+    assertThat(status(TRAIN).health()).isEqualTo(ShardHealth.COMPLETE);
+    assertThat(status(EVAL).shards().get(0).replicas().get(0).waitsFor())
+        .contains(WaitReason.FREEING_ROOM);
+
+    hosts.endSilence();
+    assertThat(status(TRAIN).health()).isEqualTo(ShardHealth.UNDER_REPLICATED);
+    assertThat(status(EVAL).health()).isEqualTo(ShardHealth.COMPLETE);
+  }
+
+  @Test
+  @DisplayName("SA-38: leaving nodes hand over each shard that fits, and wait for no other room")
+  void nodesLeaveOneByOne() {
+    join("a", "b", "c", "d", "e", "f");
+
+    for (String node : List.of("f", "e", "d", "c")) {
+      hosts.shutDown(node);
+      assertThat(status(TRAIN).health()).isNotEqualTo(ShardHealth.DOWN);
+    }
+    hosts.shutDown("b");
+
+    assertThat(hosts.layout()).isEqualTo("aaa");
+  }
+
+  @Test
+  @DisplayName("SA-38: a service that is being removed displaces another from its last nodes")
+  void ranksOfAnotherServiceMakeRoom() {
+    services = Map.of(TRAIN, Shape.parse("part=3"), EVAL, Shape.parse("part=2"));
+    join("a", "b");
+
+    hosts.joinUntilReady(Map.of(EVAL, services.get(EVAL)), "2", "x");
+    hosts.shutDown("b");
+
+    assertThat(hosts.layout()).isEqualTo("xxaaa");
+  }
+
+  @Test
+  void aRequestedMoveNeedsRoom() {
+    services = Map.of(TRAIN, Shape.parse("part=6"));
+    join("a", "b");
+
+    assertThat(scene.move(TRAIN, 0)).isInstanceOf(ChangeReply.Refused.class);
+    assertThat(scene.drain("a")).isInstanceOf(ChangeReply.Refused.class);
+  }
+
+  @Test
+  void aRankThatRestartsOnAFullNodeKeepsItsPlace() {
+    services = Map.of(TRAIN, Shape.parse("part=4"));
+    join("a");
+
+    scene.restart(TRAIN, 2);
+    hosts.obey();
+
+    assertThat(causes())
+        .containsExactly(new WorldCause.Unplaced(RankSet.range(3, 4), WaitReason.NO_ROOM, false));
+  }
+}

@@ -1,0 +1,135 @@
+package io.rankmesh.internal.controlplane.core;
+
+import static io.rankmesh.internal.controlplane.core.Scene.EVAL;
+import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Counts the loads of an operator's usual tasks. Six nodes in three zones run six shards with two
+ * replicas. A node's share is two ranks, and it has room for three.
+ */
+class LoadCountsTest {
+  private static final List<String> OLD_NODES = List.of("a", "b", "c", "d", "e", "f");
+  private static final List<String> NEW_NODES = List.of("m", "n", "o", "p", "q", "r");
+  private static final Shape SHAPE = Shape.parse("shard=6,replica=2");
+  private static final Map<WorldId, Shape> INDEX = Map.of(TRAIN, SHAPE);
+
+  private final Scene scene = new Scene();
+  private final ServiceHosts hosts = new ServiceHosts(scene);
+
+  LoadCountsTest() {
+    hosts.hasReplicas = node -> true;
+    hosts.hasPreparation = true;
+    hosts.zone = node -> Optional.of("zone" + (node.charAt(0) - 'a') % 3);
+    hosts.rankBytes = (node, service) -> 2;
+    hosts.capacity = node -> 6;
+  }
+
+  private void start() {
+    hosts.join(INDEX, "1", OLD_NODES.toArray(String[]::new));
+    hosts.loads = 0;
+  }
+
+  /**
+   * Adds each new node, and stops an old one when the new one is ready.
+   *
+   * @param seed 0 to stop the youngest first, and any other for a random order
+   */
+  private void update(Map<WorldId, Shape> services, long seed) {
+    List<String> old = new ArrayList<>(OLD_NODES);
+    Collections.reverse(old);
+    if (seed > 0) {
+      Collections.shuffle(old, new Random(seed));
+    }
+    for (int i = 0; i < old.size(); i++) {
+      hosts.joinUntilReady(services, "2", NEW_NODES.get(i));
+      hosts.shutDown(old.get(i));
+    }
+    hosts.calmDown();
+  }
+
+  private void assertEvenAfterFewLoads(List<String> nodes, int fewest) {
+    assertThat(scene.snapshots()).allMatch(world -> world.status() instanceof WorldStatus.Live);
+    assertThat(nodes.stream().map(hosts::ranksOn).distinct()).as(hosts.layout()).hasSize(1);
+    assertThat(hosts.loads).isBetween(fewest, fewest * 5 / 4);
+  }
+
+  static LongStream seeds() {
+    return LongStream.range(0, 10);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  @DisplayName("SA-40: a cold start needs few loads, however many nodes are there at first")
+  void aColdStart(int first) {
+    hosts.doesTimePass = false;
+    hosts.join(INDEX, "1", OLD_NODES.subList(0, first).toArray(String[]::new));
+    OLD_NODES.subList(first, 6).forEach(node -> hosts.join(INDEX, "1", node));
+    hosts.calmDown();
+
+    assertEvenAfterFewLoads(OLD_NODES, 12);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  @DisplayName("SA-42: an update needs few loads, in whichever order the old nodes stop")
+  void anUpdate(long seed) {
+    start();
+
+    update(INDEX, seed);
+
+    assertEvenAfterFewLoads(NEW_NODES, 12);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void anUpdateThatDoublesTheShards(long seed) {
+    hosts.rankBytes = (node, service) -> service.equals(TRAIN) ? 2 : 1;
+    hosts.capacity = node -> 12;
+    start();
+
+    update(Map.of(TRAIN, SHAPE, EVAL, Shape.parse("shard=12,replica=2")), seed);
+
+    assertEvenAfterFewLoads(NEW_NODES, 12 + 24);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void anUpdateThatAddsAReplica(long seed) {
+    hosts.capacity = node -> 15;
+    start();
+
+    update(Map.of(TRAIN, SHAPE, EVAL, Shape.parse("shard=6,replica=3")), seed);
+
+    assertEvenAfterFewLoads(NEW_NODES, 12 + 18);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  @DisplayName("SA-38: after the loss of any two nodes, the other four are filled to the last rank")
+  void twoCrashes(long seed) {
+    start();
+    List<String> nodes = new ArrayList<>(OLD_NODES);
+    Collections.shuffle(nodes, new Random(seed));
+
+    nodes.subList(0, 2).forEach(scene::unreachable);
+    nodes.subList(0, 2).forEach(hosts::remove);
+
+    assertEvenAfterFewLoads(nodes.subList(2, 6), 4);
+  }
+}

@@ -1,0 +1,218 @@
+package io.rankmesh.internal.controlplane.simulation;
+
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.ServiceLayout;
+import io.rankmesh.internal.protocol.ServiceReport;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.WorldId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Checks the rules of placement at each step, and that no single step could improve the placement
+ * at the end. It shares no code with the allocator.
+ */
+final class PlacementChecker {
+  private final Mesh mesh;
+
+  /** The host that each rank had, or had reserved, at the last step. */
+  private Map<ProcId, HostNode> assigned = Map.of();
+
+  /** The services at the last step. One that is loaded from the store brings its hosts along. */
+  private Set<WorldState> known = Set.of();
+
+  private Optional<Plane> lastPlane = Optional.empty();
+
+  PlacementChecker(Mesh mesh) {
+    this.mesh = mesh;
+  }
+
+  /** Checks what a control plane has decided in one step. */
+  void decided(Plane plane) {
+    MeshState state = plane.state();
+    Map<ProcId, HostNode> now = new HashMap<>();
+    for (WorldState world : state.services()) {
+      for (ProcSlot slot : world.ranks().all()) {
+        if (slot.hasProcess()) {
+          world
+              .hosts()
+              .next(slot.rank())
+              .or(slot::host)
+              .ifPresent(host -> now.put(slot.proc(), host));
+        }
+      }
+    }
+    if (lastPlane.equals(Optional.of(plane)) && plane.hasTakenOver()) {
+      now.forEach(
+          (rank, host) -> {
+            WorldState world = state.world(rank.world()).orElseThrow();
+            ProcSlot slot = world.slot(rank).orElseThrow();
+            boolean hasStayed = slot.host().equals(Optional.of(host)) && assigned.containsKey(rank);
+            if (known.contains(world) && !host.equals(assigned.get(rank)) && !hasStayed) {
+              checkAssignment(state, world, slot, host);
+            }
+          });
+    }
+    assigned = now;
+    known = Set.copyOf(state.services());
+    lastPlane = Optional.of(plane).filter(Plane::hasTakenOver);
+  }
+
+  private void checkAssignment(MeshState state, WorldState world, ProcSlot slot, HostNode host) {
+    check(state.hosts().isUsable(host, world), "%s goes to %s, which is not usable", slot, host);
+    check(!hasOtherReplica(world, host, slot.rank()), "%s joins another replica on %s", slot, host);
+    check(
+        usedBytes(state, host) <= capacity(state, host),
+        "%s exceeds the capacity of %s",
+        slot,
+        host);
+    ServiceReport.FailedStarts failed = world.members().on(host).orElseThrow().failed();
+    check(
+        !slot.state().isActive()
+            || slot.host().equals(Optional.of(host))
+            || !failed.isBackingOff()
+            || !failed.ranks().contains(slot.rank()),
+        "%s moves to %s, where it has just failed",
+        slot,
+        host);
+  }
+
+  /**
+   * Returns whether a host could take a rank right now, by what a control plane knows. While ranks
+   * are leaving a host, its free room may be kept for a larger rank that waits for theirs too.
+   */
+  boolean couldTake(MeshState state, WorldState world, HostNode host, int rank) {
+    return state.hosts().isUsable(host, world)
+        && !hasOtherReplica(world, host, rank)
+        && world.members().on(host, report -> report.failed().ranks().isEmpty())
+        && usedBytes(state, host) + rankBytes(world.id()) <= capacity(state, host)
+        && (rankBytes(world.id()) == 0
+            || state.services().stream().noneMatch(any -> isAnyRankLeaving(any, host)));
+  }
+
+  private static boolean isAnyRankLeaving(WorldState world, HostNode host) {
+    return world.hosts().processesOn(host).stream()
+        .anyMatch(slot -> !slot.state().isActive() || world.goal().isMoving(slot.rank()));
+  }
+
+  /** Returns the ranks that run on a host, stop there, or are moving there. */
+  private static Set<Integer> ranksOn(WorldState world, HostNode host) {
+    Set<Integer> ranks = new HashSet<>();
+    world.hosts().processesOn(host).forEach(slot -> ranks.add(slot.rank()));
+    world
+        .hosts()
+        .rankOf(host)
+        .ifPresent(own -> world.goal().reservedOn(own).stream().forEach(ranks::add));
+    return ranks;
+  }
+
+  private static boolean hasOtherReplica(WorldState world, HostNode host, int rank) {
+    return world.layout().otherReplicas(rank).anyMatch(ranksOn(world, host)::contains);
+  }
+
+  private long usedBytes(MeshState state, HostNode host) {
+    return state.services().stream()
+        .mapToLong(world -> ranksOn(world, host).size() * rankBytes(world.id()))
+        .sum();
+  }
+
+  private static long capacity(MeshState state, HostNode host) {
+    return state.hosts().resourcesOf(host).capacityBytes();
+  }
+
+  private long rankBytes(WorldId id) {
+    return mesh.application.services.stream()
+        .filter(service -> service.id().equals(id))
+        .findAny()
+        .orElseThrow()
+        .rankBytes();
+  }
+
+  // The final state, as the hosts have it
+
+  /** Checks a service of a mesh that has been quiet for a long time. */
+  void checkFinalState(WorldSnapshot world, List<SimulatedHost> hosts) {
+    Shards shards =
+        new Shards(world.world(), ServiceLayout.of(world.shape(), world.labels()), hosts);
+    for (int shard = 0; shard < shards.layout.shards().size(); shard++) {
+      for (SimulatedHost to : hosts) {
+        if (!shards.hostsOf(shard).contains(to)) {
+          checkNoStepTo(to, shards, shard);
+        }
+      }
+    }
+  }
+
+  /** Where the shards of one service run. */
+  private record Shards(WorldId id, ServiceLayout layout, List<SimulatedHost> hosts) {
+    List<Integer> on(SimulatedHost host) {
+      return host.procs().stream()
+          .filter(proc -> proc.id().world().equals(id))
+          .map(proc -> layout.shardOf(proc.rank()))
+          .toList();
+    }
+
+    List<SimulatedHost> hostsOf(int shard) {
+      return hosts.stream().filter(host -> on(host).contains(shard)).toList();
+    }
+
+    /** Returns how many replicas, apart from that on {@code from}, are in the zone of a host. */
+    long inZoneOf(SimulatedHost host, int shard, SimulatedHost from) {
+      Optional<String> zone = host.services.resources.zone();
+      return hostsOf(shard).stream()
+          .filter(
+              other ->
+                  other != from && zone.isPresent() && zone.equals(other.services.resources.zone()))
+          .count();
+    }
+  }
+
+  private void checkNoStepTo(SimulatedHost to, Shards shards, int shard) {
+    long free =
+        to.services.resources.capacityBytes()
+            - to.procs().stream().mapToLong(proc -> rankBytes(proc.id().world())).sum();
+    check(free >= 0, "%s has too many ranks: %s", to, to.procs());
+    boolean hasRoom = rankBytes(shards.id) <= free;
+    int replicas = shards.hostsOf(shard).size();
+    if (replicas < shards.layout.replicaCount()) {
+      check(!hasRoom, "shard %s of %s lacks a replica, but %s has room", shard, shards.id, to);
+      check(
+          shards.on(to).stream().allMatch(other -> shards.hostsOf(other).size() <= replicas + 1),
+          "shard %s of %s has %s replicas, and %s keeps one of a shard with more",
+          shard,
+          shards.id,
+          replicas,
+          to);
+    }
+    for (SimulatedHost from : hasRoom ? shards.hostsOf(shard) : List.<SimulatedHost>of()) {
+      long zoneGain = shards.inZoneOf(from, shard, from) - shards.inZoneOf(to, shard, from);
+      int gap = shards.on(from).size() - shards.on(to).size();
+      boolean evensOut = gap > 1 || (gap == 1 && from.procs().size() - to.procs().size() > 1);
+      check(
+          zoneGain <= 0,
+          "shard %s of %s could leave the zone of %s for %s",
+          shard,
+          shards.id,
+          from,
+          to);
+      check(
+          zoneGain < 0 || !evensOut,
+          "not balanced: %s, but %s has %s",
+          from.procs(),
+          to,
+          to.procs());
+    }
+  }
+
+  private void check(boolean holds, String format, Object... arguments) {
+    mesh.checker.check(holds, format, arguments);
+  }
+}

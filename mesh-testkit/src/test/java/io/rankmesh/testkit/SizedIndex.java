@@ -1,0 +1,37 @@
+package io.rankmesh.testkit;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.Preparation;
+import io.rankmesh.actor.ServiceSpec;
+import io.rankmesh.actor.SpawnContext;
+
+/** The service of docs/how-to/size-a-cluster.md. Its shards only declare their memory. */
+final class SizedIndex {
+  record Command(ActorRef<Integer> replyTo) implements MeshSerializable {}
+
+  record Shard(int number, Runnable onClose) implements AutoCloseable {
+    @Override
+    public void close() {
+      onClose.run();
+    }
+  }
+
+  private SizedIndex() {}
+
+  static ServiceSpec<Command> spec(Preparation<Shard> load) {
+    return ServiceSpec.of("index", "shard=6,replica=2", Command.class, load, SizedIndex::member)
+        .withReplicas("replica")
+        .withMemoryPerRank(10L << 30); // 10 GiB
+  }
+
+  private static Behavior<Command> member(SpawnContext spawn, Shard shard) {
+    return Behaviors.receiveMessage(
+        command -> {
+          command.replyTo().tell(shard.number());
+          return Behaviors.same();
+        });
+  }
+}
