@@ -31,6 +31,7 @@ class LoadCountsTest {
 
   private final Scene scene = new Scene();
   private final ServiceHosts hosts = new ServiceHosts(scene);
+  private boolean doNodesStartSlowly;
 
   LoadCountsTest() {
     hosts.hasReplicas = node -> true;
@@ -59,6 +60,9 @@ class LoadCountsTest {
     for (int i = 0; i < old.size(); i++) {
       hosts.joinUntilReady(services, "2", NEW_NODES.get(i));
       hosts.shutDown(old.get(i));
+      if (doNodesStartSlowly) {
+        hosts.calmDown();
+      }
     }
     hosts.calmDown();
   }
@@ -94,6 +98,19 @@ class LoadCountsTest {
     update(INDEX, seed);
 
     assertEvenAfterFewLoads(NEW_NODES, 12);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  @DisplayName("SA-42: an update needs few loads even if it pauses after each old node")
+  void aSlowUpdate(long seed) {
+    doNodesStartSlowly = true;
+    start();
+
+    update(INDEX, seed);
+
+    assertThat(NEW_NODES).map(hosts::ranksOn).containsOnly(2L);
+    assertThat(hosts.loads).isLessThanOrEqualTo(12 * 4 / 3);
   }
 
   @ParameterizedTest

@@ -142,7 +142,19 @@ final class Balancer {
 
   private static boolean mayMove(ServiceRank rank, Host from, Host to) {
     return Preferences.replicasInZone(rank, to) <= Preferences.replicasInZone(rank, from)
+        && !mayBeInVain(rank, from, to)
         && Rules.check(rank, to).isYes();
+  }
+
+  /**
+   * While an update pauses, the next node would often undo a move, at the cost of another load. So
+   * a move must then mend more than a slight imbalance.
+   */
+  private static boolean mayBeInVain(ServiceRank rank, Host from, Host to) {
+    return rank.service().cluster().isUpdatePaused()
+        && rank.isServing()
+        && to.load() > 0
+        && from.load() <= rank.service().share() + 1;
   }
 
   /** Returns the movable ranks of a host, beginning with those whose move costs no further load. */

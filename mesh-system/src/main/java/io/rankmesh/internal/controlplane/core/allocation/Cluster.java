@@ -81,6 +81,11 @@ final class Cluster {
     return isUpdating;
   }
 
+  /** Returns whether versions are mixed, and no node has taken the place of the last that went. */
+  boolean isUpdatePaused() {
+    return hasMixedVersions && snapshot.hasShrunk();
+  }
+
   /** Returns why the set of nodes is expected to change soon, if it is. */
   Optional<WaitReason> membershipDelay() {
     return snapshot

@@ -15,12 +15,14 @@ import java.util.Optional;
  * @param nodes the hosts that have declared any service. Among equally good ones, the first is
  *     chosen.
  * @param isJoining whether a node has recently arrived, so that more may follow
+ * @param hasShrunk whether a node has gone since the last one arrived
  * @param leavingNode the address of any node that is shutting down, even if it is not a host
  */
 public record Snapshot(
     List<NodeInfo> nodes,
     List<ServiceInfo> services,
     boolean isJoining,
+    boolean hasShrunk,
     Optional<String> leavingNode) {
 
   /**

@@ -30,8 +30,9 @@ final class AllocatorInput {
 
   /**
    * @param isJoining whether a node has recently arrived
+   * @param hasShrunk whether a node has gone since the last one arrived
    */
-  static Snapshot of(MeshState state, boolean isJoining) {
+  static Snapshot of(MeshState state, boolean isJoining, boolean hasShrunk) {
     HostPool pool = state.hosts();
     Map<HostNode, Map<WorldId, ServiceReport>> reports =
         new TreeMap<>(Comparator.comparing(HostNode::node));
@@ -57,6 +58,7 @@ final class AllocatorInput {
         nodes,
         state.services().stream().map(AllocatorInput::service).toList(),
         isJoining,
+        hasShrunk,
         pool.anyLeavingNode().map(ClusterNode::address));
   }
 

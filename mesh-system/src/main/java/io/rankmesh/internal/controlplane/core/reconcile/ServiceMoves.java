@@ -41,6 +41,7 @@ public final class ServiceMoves {
   private final Launcher launcher;
   private final Switches switches;
   private boolean isPostponed;
+  private boolean hasShrunk;
 
   ServiceMoves(MeshState state, Launcher launcher, Confirmations confirmations) {
     this.state = state;
@@ -55,9 +56,18 @@ public final class ServiceMoves {
    */
   public void postpone() {
     isPostponed = true;
+    hasShrunk = false;
     state.emit(
         new Effect.StartDeadline(
             new Deadline.Rebalance(WorldId.SYSTEM), state.limits().rebalanceDelay()));
+  }
+
+  /** Notes that a node has gone. In an update, its successor may be about to start. */
+  void nodeGone() {
+    if (state.hosts().haveMixedVersions()) {
+      postpone();
+    }
+    hasShrunk = true;
   }
 
   /** Handles the expiry of {@link Deadline.Rebalance}. */
@@ -100,7 +110,7 @@ public final class ServiceMoves {
   /** Runs a round of planning. Call it when all services are reconciled. */
   void advance(Instant now) {
     Map<WorldState, Plan> plans = new LinkedHashMap<>();
-    Allocator.plan(AllocatorInput.of(state, isPostponed))
+    Allocator.plan(AllocatorInput.of(state, isPostponed, hasShrunk))
         .forEach((id, plan) -> plans.put(state.world(id).orElseThrow(), plan));
     plans.forEach((world, plan) -> apply(world, plan, now));
     switches.begin(plans, isPostponed, now);

@@ -171,9 +171,7 @@ public final class Services {
     plans.remove(node);
     confirmations.forget(node);
     witnesses.remove(node);
-    if (state.hosts().haveMixedVersions()) {
-      moves.postpone(); // an update may be about to start its successor
-    }
+    moves.nodeGone();
     state.hostUsable(); // a rebalance may have waited for this node to leave
   }
 

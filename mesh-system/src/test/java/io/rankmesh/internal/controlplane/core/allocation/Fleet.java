@@ -133,7 +133,11 @@ final class Fleet {
                     it.ranks.stream().anyMatch(rank -> rank.host().isPresent()),
                     List.copyOf(it.ranks))));
     return new Snapshot(
-        nodes.values().stream().map(this::info).toList(), infos, isJoining, Optional.empty());
+        nodes.values().stream().map(this::info).toList(),
+        infos,
+        isJoining,
+        /* hasShrunk= */ false,
+        Optional.empty());
   }
 
   private NodeInfo info(Node node) {
