@@ -78,10 +78,8 @@ public final class HostedServices {
     long capacity = setup.settings().resources().capacityBytes();
     if (spec.memoryPerRank() > capacity) {
       LOG.error(
-          "service {}: this node can run none of its ranks, because a rank needs {} bytes, and the node has only {}; raise the heap or mesh.host.service-memory, or use more shards",
-          spec.id(),
-          spec.memoryPerRank(),
-          capacity);
+          "service {}: this node can run none of its ranks, because a rank needs {} MiB, and the node has only {} MiB (mesh.host.service-memory, by default 75 % of the heap); raise that, or use more shards",
+          spec.id(), spec.memoryPerRank() >> 20, capacity >> 20);
     }
   }
 

@@ -15,6 +15,8 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -183,5 +185,72 @@ class CapacityTest {
 
     assertThat(causes())
         .containsExactly(new WorldCause.Unplaced(RankSet.range(3, 4), WaitReason.NO_ROOM, false));
+  }
+
+  @Test
+  @DisplayName("SA-38: a leaving node waits for one that has arrived and is yet to declare")
+  void aLeavingNodeWaitsForADeclaration() {
+    services = Map.of(TRAIN, Shape.parse("part=6"));
+    join("a", "b");
+    hosts.doesTimePass = false;
+    scene.poolHosts("x");
+    scene.effectsOf(core -> core.services().moves().postpone());
+
+    assertThat(hosts.isAboutToLeave("a")).isFalse();
+    join("x");
+
+    hosts.shutDown("a");
+    assertThat(status(TRAIN).health()).isEqualTo(ShardHealth.COMPLETE);
+  }
+
+  @Test
+  @DisplayName("SA-38: a leaving node waits for a silent one that has room")
+  void aLeavingNodeWaitsForASilentOne() {
+    services = Map.of(TRAIN, Shape.parse("part=6"));
+    join("a", "b");
+    hosts.doesTimePass = false;
+    join("x");
+    scene.unreachable("x");
+    hosts.calmDown();
+
+    assertThat(hosts.isAboutToLeave("a")).isFalse();
+  }
+
+  @Test
+  void warnsOnceWhenAShardIsDownAndNotOfAMissingReplica() {
+    join("a", "b", "c");
+    assertThat(hosts.warnings).isEmpty();
+
+    hosts.remove("c");
+    assertThat(hosts.warnings).noneMatch(warning -> warning.contains("is down"));
+
+    hosts.remove("b");
+    hosts.calmDown();
+    assertThat(hosts.warnings).filteredOn(warning -> warning.contains("is down")).hasSize(1);
+  }
+
+  @Test
+  @DisplayName("SA-38: two moves that make room never wait for each other")
+  void movesDoNotWaitForEachOther() {
+    Map<WorldId, Long> sizes = Map.of(TRAIN, 2L, EVAL, 3L, new WorldId("words"), 1L);
+    services =
+        new TreeMap<>(
+            Map.of(
+                TRAIN,
+                Shape.parse("shard=5,replica=1"),
+                EVAL,
+                Shape.parse("shard=8,replica=1"),
+                new WorldId("words"),
+                Shape.parse("shard=2,replica=2")));
+    hosts.rankBytes = (node, service) -> sizes.get(service);
+    hosts.capacity = node -> 8;
+    hosts.zone = node -> Optional.of("zone" + node.charAt(0) % 3);
+    join("a", "b", "c", "d", "e");
+
+    hosts.remove("e");
+
+    assertThat(scene.snapshots())
+        .flatMap(world -> world.problems().others())
+        .noneMatch(cause -> cause instanceof WorldCause.Unplaced some && some.isTemporary());
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldCause;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.HostResources;
@@ -19,6 +20,7 @@ import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -80,6 +82,9 @@ final class ServiceHosts {
 
   /** How many loads have begun, for members or ahead of a move. */
   int loads;
+
+  /** All warnings that the control plane has published. */
+  final List<String> warnings = new ArrayList<>();
 
   ServiceHosts(Scene scene) {
     this.scene = scene;
@@ -198,6 +203,11 @@ final class ServiceHosts {
   void obey() {
     do {
       List<Effect> requests = scene.effects();
+      for (WorldEvent event : scene.events()) {
+        if (event instanceof WorldEvent.ProcWarning some) {
+          warnings.add(some.warning());
+        }
+      }
       scene.forgetEffects();
       requests.forEach(this::obey);
       for (String node : declared.keySet()) {

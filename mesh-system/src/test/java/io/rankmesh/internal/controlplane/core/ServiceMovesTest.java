@@ -14,6 +14,7 @@ import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -580,5 +581,63 @@ class ServiceMovesTest {
 
     isSlow("g");
     assertThat(hosts.layout()).isEqualTo("aaaaaa");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
+  @DisplayName("SA-34: a release that can't load one shard stalls, whichever node has that shard")
+  void aReleaseThatBreaksOneShardStalls(int broken) {
+    hosts.hasPreparation = true;
+    services = Map.of(TRAIN, Shape.parse("part=8"));
+    join("1", "a", "b", "c", "d");
+    hosts.fails = (node, rank) -> "wxyz".contains(node) && rank == broken;
+    hosts.doesTimePass = false;
+
+    Iterator<String> old = List.of("a", "b", "c", "d").iterator();
+    for (String node : List.of("w", "x", "y", "z")) {
+      join("2", node);
+      if (!hosts.isReady(node, TRAIN)) {
+        break;
+      }
+      hosts.shutDown(old.next());
+    }
+
+    assertThat(old).hasNext();
+    assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
+  }
+
+  @Test
+  @DisplayName("SA-34: a new node is not ready while an old one still hands its ranks over")
+  void aNewNodeWaitsForAHandover() {
+    hosts.hasPreparation = true;
+    services = Map.of(TRAIN, Shape.parse("part=8"));
+    join("1", "a", "b", "c", "d");
+    hosts.joinUntilReady(services, "2", "w");
+    hosts.isSlow = (node, rank) -> hosts.preparing(node, TRAIN).contains(rank);
+    assertThat(hosts.isAboutToLeave("b")).isFalse();
+
+    join("2", "x");
+    assertThat(hosts.isReady("x", TRAIN)).isFalse();
+
+    hosts.isSlow = (node, rank) -> false;
+    hosts.obey();
+    assertThat(hosts.isReady("x", TRAIN)).isTrue();
+  }
+
+  @Test
+  @DisplayName("SA-41: a shard that is slow on every node is not passed around")
+  void aSlowLoadOfAMoveMayFinish() {
+    hosts.hasPreparation = true;
+    services = Map.of(TRAIN, Shape.parse("part=3"));
+    join("1", "a", "b", "c");
+    hosts.isSlow = (node, rank) -> rank == 0 && !node.equals("a");
+    scene.drain("a");
+    hosts.obey();
+    assertThat(hosts.preparing("b", TRAIN).contains(0)).isTrue();
+
+    hosts.isOverdue = "b"::equals;
+    hosts.obey();
+
+    assertThat(hosts.preparing("b", TRAIN).contains(0)).isTrue();
   }
 }

@@ -122,7 +122,7 @@ final class SwitchChecker {
     boolean isEviction =
         !world.goal().isMoving(proc.rank())
             && world.layout().replicaCount() > 1
-            && plane.state().services().stream().anyMatch(SwitchChecker::waitsForRoom);
+            && plane.state().services().stream().anyMatch(any -> mayWaitForRoom(any, proc));
     if (isEviction) {
       mesh.seen.add("replica evicted");
       check(
@@ -131,12 +131,13 @@ final class SwitchChecker {
     return isEviction;
   }
 
-  private static boolean waitsForRoom(WorldState world) {
+  private static boolean mayWaitForRoom(WorldState world, SimulatedProc evicted) {
     return Stream.concat(
                 world.lastPlan().unplaced().stream().map(WorldCause.Unplaced::reason),
                 world.lastPlan().delayedMoves().stream().map(WorldCause.MoveDelayed::reason))
             .anyMatch(WaitReason.FREEING_ROOM::equals)
-        || world.ranks().count(RankState.Stopping.class) > 1;
+        || world.ranks().count(RankState.Stopping.class)
+            > (world.id().equals(evicted.id().world()) ? 1 : 0);
   }
 
   private void checkTarget(Plane plane, WorldState world, SimulatedProc proc) {

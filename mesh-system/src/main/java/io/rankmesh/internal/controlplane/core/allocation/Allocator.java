@@ -43,9 +43,6 @@ public final class Allocator {
   private final Cluster cluster;
   private final Map<ServiceRank, WaitReason> cancelled = new HashMap<>();
 
-  /** A rank that needs a host, and how many replicas its shard has if those before it get one. */
-  private record Homeless(ServiceRank rank, int replicas) {}
-
   private Allocator(Snapshot snapshot) {
     this.cluster = new Cluster(snapshot);
   }
@@ -117,50 +114,56 @@ public final class Allocator {
     rank.decide(ruling.isYes() ? Decision.on(target) : rank.staying());
   }
 
-  private static void placeHomeless(List<ServiceRank> ranks) {
-    Map<List<?>, RoomSearch> searches = new HashMap<>();
-    for (Homeless homeless : byPriority(ranks)) {
-      ServiceRank rank = homeless.rank;
-      int replicas = rank.placedReplicas();
-      RoomSearch search =
-          searches.computeIfAbsent(
-              List.of(rank.service(), replicas), first -> new RoomSearch(replicas));
-      if (!search.place(rank)) {
-        rank.decide(Decision.NONE.after(Rules.explain(rank, rank.service().hosts())));
+  /** Places the ranks that need a host, in one pass for each number of replicas of their shards. */
+  private void placeHomeless(List<ServiceRank> ranks) {
+    ranks.stream()
+        .filter(rank -> rank.isOnLeavingHost() && rank.isPlannedOn(rank.host()))
+        .forEach(rank -> rank.decide(Decision.NONE));
+    RoomSearch search = new RoomSearch(cluster);
+    List<ServiceRank> homeless = byPriority(ranks);
+    for (int replicas = 0; !homeless.isEmpty(); replicas++) {
+      List<ServiceRank> later = new ArrayList<>();
+      for (ServiceRank rank : homeless) {
+        if (rank.placedReplicas() > replicas) {
+          later.add(rank);
+        } else if (!search.place(rank)) {
+          rank.decide(Decision.NONE.after(whyUnplaced(rank)));
+        }
       }
+      homeless = later;
     }
   }
 
   /**
-   * Returns the ranks that need a host. Among those whose shards have equally many replicas, the
-   * ones that have run before come first, and then the larger ones, which are harder to fit.
+   * Returns the ranks that need a host. One that restarts keeps its place. Those that have run
+   * before come next, and the larger ones first, which are harder to fit. A replica without a
+   * member goes before one that serves, so that the last replica of a shard need not stop.
    */
-  private static List<Homeless> byPriority(List<ServiceRank> ranks) {
-    ranks.stream()
-        .filter(rank -> rank.isOnLeavingHost() && rank.isPlannedOn(rank.host()))
-        .forEach(rank -> rank.decide(Decision.NONE));
-    // A replica that restarts keeps its place. One without a member goes before one that serves, so
-    // that the last replica of a shard need not stop for a move.
-    Comparator<ServiceRank> restartsFirst = Comparator.comparing(rank -> !rank.host().isUsable());
-    Map<List<?>, Integer> earlier = new HashMap<>();
-    List<Homeless> homeless = new ArrayList<>();
-    for (ServiceRank rank :
-        ranks.stream()
-            .filter(rank -> !rank.isPlaced())
-            .sorted(
-                restartsFirst
-                    .thenComparing(ServiceRank::state)
-                    .thenComparingInt(ServiceRank::shard))
-            .toList()) {
-      int before = earlier.merge(List.of(rank.service(), rank.shard()), 1, Integer::sum) - 1;
-      homeless.add(new Homeless(rank, rank.placedReplicas() + before));
-    }
+  private static List<ServiceRank> byPriority(List<ServiceRank> ranks) {
     Map<Service, Long> sizes = new HashMap<>();
-    homeless.sort(
-        Comparator.comparingInt(Homeless::replicas)
-            .thenComparing(Homeless::rank, restartsFirst.thenComparing(ServiceRank::isNew))
-            .thenComparingLong(it -> -sizes.computeIfAbsent(it.rank.service(), Allocator::size)));
-    return homeless;
+    return ranks.stream()
+        .filter(rank -> !rank.isPlaced())
+        .sorted(
+            Comparator.comparing((ServiceRank rank) -> !rank.host().isUsable())
+                .thenComparing(Allocator::replacesNoMember)
+                .thenComparingLong(rank -> -sizes.computeIfAbsent(rank.service(), Allocator::size))
+                .thenComparing(ServiceRank::state)
+                .thenComparingInt(ServiceRank::shard))
+        .toList();
+  }
+
+  private static boolean replacesNoMember(ServiceRank rank) {
+    return rank.isNew() && rank.otherReplicas().stream().noneMatch(ServiceRank::isOnLeavingHost);
+  }
+
+  /** A shard is not given up for lack of room while nodes may be about to declare its service. */
+  private Ruling.Objection whyUnplaced(ServiceRank rank) {
+    Ruling.Objection objection = Rules.explain(rank, rank.service().hosts());
+    return objection.reason() == WaitReason.NO_ROOM
+            && rank.placedReplicas() == 0
+            && cluster.expectsHostsOf(rank.service())
+        ? new Ruling.Wait(WaitReason.NODE_JOINED)
+        : objection;
   }
 
   private static long size(Service service) {
@@ -179,12 +182,24 @@ public final class Allocator {
     }
     if (rank.state() == ServiceRank.State.FAILING && rank.isPlannedOn(rank.host())) {
       rank.tryToPlace(Host::isReady);
-    } else if (planned.isHanging(rank)) {
+    } else if (planned.isHanging(rank) && mayBeOvertaken(rank, planned)) {
       rank.tryToPlace(host -> host.isProven() && !host.isDoubtfulFor(rank) && !rank.runsOn(host));
     }
   }
 
+  /**
+   * Overtaking the load of a move ends that load, so a shard that is slow everywhere could be
+   * passed around for ever. Such a load therefore stays on a host that has finished others, as does
+   * one whose host an operator has chosen.
+   */
+  private static boolean mayBeOvertaken(ServiceRank rank, Host loading) {
+    boolean isChosen = rank.isRequested() && !rank.isOnLeavingHost();
+    boolean hasBegun = loading.report().loads().overdue().contains(rank.number());
+    return rank.runsOn(loading) || !(isChosen || (hasBegun && loading.isProven()));
+  }
+
   private static void spreadLoads(Service service) {
+    ZoneSwaps.plan(service);
     Balancer.run(service, Allocator::movesForFree, host -> !host.isDoubtful());
   }
 

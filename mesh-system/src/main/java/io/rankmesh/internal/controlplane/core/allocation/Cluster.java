@@ -61,7 +61,12 @@ final class Cluster {
   }
 
   boolean isJoining() {
-    return snapshot.isJoining();
+    return snapshot.membership().isJoining();
+  }
+
+  /** Returns whether nodes have just arrived, and some have yet to declare a service. */
+  boolean expectsHostsOf(Service service) {
+    return isJoining() && service.hosts().size() < snapshot.membership().hosts();
   }
 
   boolean hasMixedVersions() {
@@ -83,15 +88,14 @@ final class Cluster {
 
   /** Returns whether versions are mixed, and no node has taken the place of the last that went. */
   boolean isUpdatePaused() {
-    return hasMixedVersions && snapshot.hasShrunk();
+    return hasMixedVersions && snapshot.membership().hasShrunk();
   }
 
   /** Returns why the set of nodes is expected to change soon, if it is. */
   Optional<WaitReason> membershipDelay() {
-    return snapshot
-        .leavingNode()
-        .map(any -> WaitReason.NODE_LEAVING)
-        .or(() -> Optional.of(WaitReason.NODE_JOINED).filter(any -> isJoining()));
+    return snapshot.membership().isAnyLeaving()
+        ? Optional.of(WaitReason.NODE_LEAVING)
+        : Optional.of(WaitReason.NODE_JOINED).filter(any -> isJoining());
   }
 
   /** Returns why ranks that serve should not move merely for a better balance, if so. */

@@ -87,6 +87,10 @@ final class Host {
     return version.equals(other.version);
   }
 
+  boolean isOlderThan(Host other) {
+    return id().incarnation().number() < other.id().incarnation().number();
+  }
+
   boolean hasIncomingVersion() {
     return hasIncomingVersion;
   }
@@ -107,7 +111,7 @@ final class Host {
         version,
         rankBytes(),
         room.capacityBytes(),
-        room.peakBytes(),
+        Math.min(room.peakBytes(), room.capacityBytes()), // the rest waits for room
         whyNotReady);
   }
 

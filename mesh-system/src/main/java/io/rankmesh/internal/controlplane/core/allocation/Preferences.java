@@ -69,10 +69,10 @@ final class Preferences {
     return isWorse ? 1 : 0;
   }
 
-  /** Returns the best of the permitted hosts of a rank's service. */
-  static Optional<Host> best(ServiceRank rank, Predicate<Host> isPermitted) {
+  /** Returns the best of the permitted ones among some hosts. */
+  static Optional<Host> best(ServiceRank rank, List<Host> hosts, Predicate<Host> isPermitted) {
     Host best = null;
-    for (Host host : rank.service().hosts()) {
+    for (Host host : hosts) {
       if ((best == null || compare(rank, host, best) < 0) && isPermitted.test(host)) {
         best = host;
       }

@@ -57,7 +57,23 @@ final class Readiness {
     } else if (awaitsRanks(host)) {
       return Optional.of(WaitReason.LOADING);
     }
-    return firstStart.or(() -> whyIdle(host));
+    return firstStart.or(() -> whyVersionIsInDoubt(host)).or(() -> whyIdle(host));
+  }
+
+  /** The ranks of a leaving node may be about to fail on a new version, if none has yet. */
+  private Optional<WaitReason> whyVersionIsInDoubt(Host host) {
+    if (Trials.failuresOfVersion(host).findAny().isPresent()) {
+      return Optional.of(WaitReason.FAILED_START);
+    }
+    boolean isAnyAboutToTry =
+        host.report().hasPreparation()
+            && host.service().hosts().stream()
+                .filter(other -> !other.hasVersionOf(host))
+                .anyMatch(
+                    other ->
+                        other.availability() == Availability.LEAVING
+                            && !other.report().serving().isEmpty());
+    return Optional.of(WaitReason.NODE_LEAVING).filter(any -> isAnyAboutToTry);
   }
 
   /** Returns what a host without members waits for, because it has not been tested. */

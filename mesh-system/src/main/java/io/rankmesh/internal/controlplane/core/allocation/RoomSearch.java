@@ -1,11 +1,15 @@
 package io.rankmesh.internal.controlplane.core.allocation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.internal.controlplane.core.allocation.ServiceRank.Decision;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,8 +17,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Finds places for the ranks of one service whose shards have the same number of replicas. If no
- * host has room for a rank, other ranks give way, which may in turn displace further ones.
+ * Finds places for the ranks of one plan. If no host has room for a rank, other ranks give way,
+ * which may in turn displace further ones.
  *
  * <p>That is the search for an augmenting path in a bipartite matching (Kuhn, 1955). It finds a
  * place whenever there is one if all ranks are equally large. Ranks of different sizes are a case
@@ -30,30 +34,43 @@ final class RoomSearch {
     EVICT
   }
 
-  private final int placedReplicas;
+  /** Searches of one kind fail on the same hosts. */
+  private record Kind(Service service, int placedReplicas, Means means) {}
 
-  /** For each means that can help at all, the hosts on which it has failed to make room. */
-  private final Map<Means, Set<Host>> deadEnds = new EnumMap<>(Means.class);
+  private final Cluster cluster;
+  private final boolean hasSeveralSizes;
+
+  /** The hosts on which searches have failed to make room. */
+  private final Map<Kind, Set<Host>> deadEnds = new HashMap<>();
 
   /** The earlier decisions that the current search has replaced, to undo a failed attempt. */
   private final Deque<Runnable> undo = new ArrayDeque<>();
 
   /** The nodes from which the current search is taking ranks. */
-  private final Set<Room> clearing = new HashSet<>();
+  private final Set<Room> clearing = new LinkedHashSet<>();
 
   /**
-   * With ranks of different sizes, a host that was no help in one chain may be in another. This
-   * bounds how often hosts are given such a second chance.
+   * With ranks of different sizes, a host that was no help in one chain may be in another, and the
+   * search could take very long. So a plan follows only this many links of chains.
    */
-  private int retriesLeft = 100;
+  private int linksLeft = 1000;
 
-  private boolean hasSurveyed;
+  /** The hosts of each service that had room for a rank when the current search began. */
+  private final Map<Service, List<Host>> spare = new HashMap<>();
 
-  /**
-   * @param placedReplicas how many replicas the shards of the ranks already have
-   */
-  RoomSearch(int placedReplicas) {
-    this.placedReplicas = placedReplicas;
+  /** How many replicas the shard already has for which the current search is making room. */
+  private int placedReplicas;
+
+  RoomSearch(Cluster cluster) {
+    this.cluster = cluster;
+    this.hasSeveralSizes =
+        cluster.services().stream()
+                .flatMap(service -> service.hosts().stream())
+                .map(Host::rankBytes)
+                .filter(bytes -> bytes > 0)
+                .distinct()
+                .count()
+            > 1;
   }
 
   /**
@@ -61,35 +78,49 @@ final class RoomSearch {
    */
   boolean place(ServiceRank rank) {
     undo.clear();
-    if (placeInFreeRoom(rank)) {
+    if (placeInFreeRoom(rank, rank.service().hosts())) {
       return true;
     }
-    survey(rank.service().cluster());
-    for (Map.Entry<Means, Set<Host>> means : deadEnds.entrySet()) {
-      Set<Host> visited = new HashSet<>(means.getValue());
-      if (displaceOthers(rank, means.getKey(), visited)) {
-        return true;
+    placedReplicas = rank.placedReplicas();
+    cluster.services().forEach(service -> spare.put(service, hostsWithRoom(service)));
+    for (Means means : Means.values()) {
+      Set<Host> visited =
+          deadEnds.computeIfAbsent(
+              new Kind(rank.service(), placedReplicas, means), first -> new HashSet<>());
+      if (visited.size() < rank.service().hosts().size() && mayHelp(means)) {
+        Set<Host> before = Set.copyOf(visited);
+        if (displaceOthers(rank, means, visited)) {
+          visited.retainAll(before);
+          return true;
+        }
       }
-      means.setValue(visited);
     }
     return false;
   }
 
   /** Rules out the means that can't help, which keeps a plan for a full cluster quick. */
-  private void survey(Cluster cluster) {
-    if (!hasSurveyed) {
-      hasSurveyed = true;
-      List<Service> services = cluster.services();
-      deadEnds.put(Means.REVISE, Set.of());
-      if (services.stream().flatMap(it -> it.hosts().stream()).anyMatch(RoomSearch::hasRoom)) {
-        deadEnds.put(Means.MOVE, Set.of());
-      }
-      if (services.stream()
-          .flatMap(it -> it.ranks().stream())
-          .anyMatch(it -> it.isPlaced() && isSurplus(it))) {
-        deadEnds.put(Means.EVICT, Set.of());
-      }
+  private boolean mayHelp(Means means) {
+    boolean isAnyRoomFree = spare.values().stream().anyMatch(hosts -> !hosts.isEmpty());
+    return switch (means) {
+      case REVISE -> isAnyRoomFree || hasSeveralSizes;
+      case MOVE -> isAnyRoomFree;
+      case EVICT ->
+          cluster.services().stream()
+              .anyMatch(service -> service.layout().replicaCount() > placedReplicas + 1);
+    };
+  }
+
+  private static List<Host> hostsWithRoom(Service service) {
+    return service.hosts().stream().filter(RoomSearch::hasRoom).toList();
+  }
+
+  /** Returns the hosts that may have room now, including what a larger rank has just left. */
+  private List<Host> spareHosts(Service service) {
+    List<Host> hosts = new ArrayList<>(requireNonNull(spare.get(service)));
+    for (Room room : clearing) {
+      room.hosts().stream().filter(host -> host.service().equals(service)).forEach(hosts::add);
     }
+    return hosts;
   }
 
   private static boolean hasRoom(Host host) {
@@ -97,14 +128,23 @@ final class RoomSearch {
     return host.isUsable() && room.plannedBytes() + host.rankBytes() <= room.capacityBytes();
   }
 
-  /** Places a rank on a host that has room, or else on one that will when others have left. */
-  private boolean placeInFreeRoom(ServiceRank rank) {
-    Optional<Host> host = Preferences.best(rank, it -> Rules.check(rank, it).isYes());
+  /**
+   * Places a rank on a host that has room, or else on one that will when others have left. It does
+   * not wait for a rank that it is making room for, because each would wait for the other.
+   */
+  private boolean placeInFreeRoom(ServiceRank rank, List<Host> hosts) {
+    Optional<Host> host = Preferences.best(rank, hosts, it -> Rules.check(rank, it).isYes());
     if (host.isPresent()) {
       decide(rank, Decision.on(host.get()));
       return true;
     }
-    host = Preferences.best(rank, it -> Rules.check(rank, it).equals(RoomRule.FREEING_ROOM));
+    host =
+        Preferences.best(
+            rank,
+            hosts,
+            it ->
+                Rules.check(rank, it).equals(RoomRule.FREEING_ROOM)
+                    && !clearing.contains(it.room()));
     host.ifPresent(it -> decide(rank, Decision.on(it).after(RoomRule.FREEING_ROOM)));
     return host.isPresent();
   }
@@ -122,16 +162,23 @@ final class RoomSearch {
             .toList();
     visited.addAll(full);
     Predicate<ServiceRank> inOneStep =
-        other -> placeInFreeRoom(other) || (means == Means.EVICT && evict(other));
-    Predicate<ServiceRank> inChain = inOneStep.or(other -> displaceOthers(other, means, visited));
+        other ->
+            placeInFreeRoom(other, spareHosts(other.service()))
+                || (means == Means.EVICT && evict(other));
+    Predicate<ServiceRank> inChain =
+        inOneStep.or(other -> mayFollowLink() && displaceOthers(other, means, visited));
     if (full.stream().anyMatch(host -> squeezeIn(rank, host, means, inOneStep))
         || full.stream().anyMatch(host -> squeezeIn(rank, host, means, inChain))) {
       return true;
     }
-    if (!clearing.isEmpty() && retriesLeft-- > 0) {
+    if (hasSeveralSizes && !clearing.isEmpty() && linksLeft > 0) {
       full.forEach(visited::remove);
     }
     return false;
+  }
+
+  private boolean mayFollowLink() {
+    return !hasSeveralSizes || linksLeft-- > 0;
   }
 
   /**

@@ -1,6 +1,12 @@
 package io.rankmesh.internal.controlplane.core.allocation;
 
-/** A condition that a host must meet to take a rank. */
+/**
+ * A condition that a host must meet to take a rank.
+ *
+ * <p>A rule sees the placement that the plan is working towards, in which a moving rank is already
+ * on its new host. A limit that must also hold during a move has to count what a host {@link
+ * Host#holds}, as {@link RoomRule} does. Other ranks give way only to an objection of that rule.
+ */
 interface Rule {
 
   /**

@@ -6,11 +6,21 @@ import io.rankmesh.admin.WaitReason;
 public sealed interface Ruling {
   Ruling YES = new Yes();
 
-  record Yes() implements Ruling {}
+  record Yes() implements Ruling {
+    @Override
+    public boolean isYes() {
+      return true;
+    }
+  }
 
   /** Any other answer than yes. */
   sealed interface Objection extends Ruling {
     WaitReason reason();
+
+    @Override
+    default boolean isYes() {
+      return false;
+    }
   }
 
   /** Not now, but the obstacle will go away by itself. A leaving node waits for that. */
@@ -19,7 +29,5 @@ public sealed interface Ruling {
   /** Not until the cluster changes. Requests to a rank that all hosts refuse fail at once. */
   record No(WaitReason reason) implements Objection {}
 
-  default boolean isYes() {
-    return this instanceof Yes;
-  }
+  boolean isYes();
 }

@@ -9,6 +9,7 @@ import io.rankmesh.internal.protocol.ServiceReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One rank of a service: what it does now, and where the plan has it so far. */
@@ -105,6 +106,11 @@ final class ServiceRank {
 
   List<ServiceRank> otherReplicas() {
     return otherReplicas;
+  }
+
+  /** Returns all replicas of its shard. */
+  Stream<ServiceRank> withOtherReplicas() {
+    return Stream.concat(Stream.of(this), otherReplicas.stream());
   }
 
   State state() {
@@ -241,6 +247,7 @@ final class ServiceRank {
     Optional<Host> best =
         Preferences.best(
             this,
+            service.hosts(),
             other ->
                 !isPlannedOn(other) && isPermitted.test(other) && Rules.check(this, other).isYes());
     best.ifPresent(other -> decide(Decision.on(other)));

@@ -14,16 +14,21 @@ import java.util.Optional;
  *
  * @param nodes the hosts that have declared any service. Among equally good ones, the first is
  *     chosen.
- * @param isJoining whether a node has recently arrived, so that more may follow
- * @param hasShrunk whether a node has gone since the last one arrived
- * @param leavingNode the address of any node that is shutting down, even if it is not a host
  */
-public record Snapshot(
-    List<NodeInfo> nodes,
-    List<ServiceInfo> services,
-    boolean isJoining,
-    boolean hasShrunk,
-    Optional<String> leavingNode) {
+public record Snapshot(List<NodeInfo> nodes, List<ServiceInfo> services, Membership membership) {
+
+  /**
+   * How the cluster is changing.
+   *
+   * @param hosts the number of nodes that have the role of a host, whatever they have declared
+   * @param isJoining whether a node has recently arrived, so that more may follow
+   * @param hasShrunk whether a node has gone since the last one arrived
+   * @param isAnyLeaving whether any node is shutting down, even if it is not a host
+   */
+  public record Membership(int hosts, boolean isJoining, boolean hasShrunk, boolean isAnyLeaving) {
+    /** No node is coming or going. */
+    public static final Membership STABLE = new Membership(0, false, false, false);
+  }
 
   /**
    * One host.

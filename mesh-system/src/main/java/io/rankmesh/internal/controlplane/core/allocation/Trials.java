@@ -2,12 +2,14 @@ package io.rankmesh.internal.controlplane.core.allocation;
 
 import io.rankmesh.internal.controlplane.core.allocation.ServiceRank.Decision;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
  * Gives ranks to new hosts in order to test them, so that a broken release is noticed before the
  * old nodes leave. One rank on one host proves a version. The other ranks move when their node
- * really leaves, which needs no guess about the order of a rollout.
+ * really leaves, which needs no guess about the order of a rollout. If one of them then fails, it
+ * returns to an old node, and is the trial of the next new one.
  */
 final class Trials {
   private Trials() {}
@@ -19,8 +21,47 @@ final class Trials {
           host.failedRanks()
               .filter(Trials::canServeAsTest)
               .forEach(rank -> rank.tryToPlace(host::equals));
-        } else if (host.load() == 0 && needsTrial(host)) {
-          begin(host);
+        } else {
+          failuresOfVersion(host)
+              .filter(Trials::canServeAsTest)
+              .forEach(rank -> rank.tryToPlace(host::equals));
+          takeFromLastOldHost(host);
+          if (host.load() == 0 && needsTrial(host)) {
+            begin(host);
+          }
+        }
+      }
+    }
+  }
+
+  /** Returns the ranks whose shards have failed on a host's version, and serve only on others. */
+  static Stream<ServiceRank> failuresOfVersion(Host host) {
+    return ofSameVersion(host)
+        .flatMap(Host::failedRanks)
+        .flatMap(ServiceRank::withOtherReplicas)
+        .distinct()
+        .filter(rank -> rank.isServing() && isUntested(rank, host));
+  }
+
+  private static boolean isUntested(ServiceRank rank, Host host) {
+    return rank.withOtherReplicas()
+        .noneMatch(replica -> replica.isServing() && replica.host().hasVersionOf(host));
+  }
+
+  /**
+   * A shard of the last old node could not return if it failed on the new version, so it is tested
+   * before that node stops. A canary is no such node, because it is younger than the others.
+   */
+  private static void takeFromLastOldHost(Host host) {
+    List<Host> usable = host.service().hosts().stream().filter(Host::isUsable).toList();
+    List<Host> old = usable.stream().filter(other -> !other.hasVersionOf(host)).toList();
+    if (host.report().hasPreparation()
+        && usable.size() > 2
+        && old.size() == 1
+        && usable.stream().noneMatch(other -> other.isOlderThan(old.get(0)))) {
+      for (ServiceRank rank : List.copyOf(old.get(0).ranks())) {
+        if (canServeAsTest(rank) && isUntested(rank, host)) {
+          rank.tryToPlace(host::equals);
         }
       }
     }

@@ -6,6 +6,8 @@ import io.rankmesh.admin.WaitReason;
  * A service that an update adds must not fill the first new nodes. They need room for their shares
  * of the running services, whose old nodes are about to stop. Further replicas can also wait for
  * the later nodes, so a node takes these only up to its share, and only in a zone of their own.
+ *
+ * <p>The answer is no, because a rollout may never go on, and callers must not wait for it.
  */
 final class UpdateRule implements Rule {
   private static final Ruling UPDATE_IN_PROGRESS = new Ruling.No(WaitReason.UPDATE_IN_PROGRESS);

@@ -12,12 +12,14 @@
  *   <li>{@code Cluster}, {@code Service}, {@code Host}, {@code Room} and {@code ServiceRank} are
  *       what they look at: the snapshot, together with the decisions so far.
  *   <li>{@code Allocator} has the steps of a plan. It leaves the harder ones to {@code RoomSearch},
- *       {@code Trials}, {@code Balancer} and {@code Readiness}.
+ *       {@code ZoneSwaps}, {@code Trials}, {@code Balancer} and {@code Readiness}.
  * </ol>
  *
  * <p>To add a rule, write a class that implements {@code Rule}, add it to {@code Rules}, and test
- * it in {@code RulesTest}. If none of the constants of {@link io.rankmesh.admin.WaitReason} says
- * why it objects, add one. Every start and move then obeys the rule, and operators see its reason.
+ * it in {@code RulesTest}. Every start and move then obeys the rule, and operators see its reason.
+ * If no constant of {@link io.rankmesh.admin.WaitReason} fits, add one, and list it in the
+ * reference of services. That changes the API and the protocol; see CONTRIBUTING.md for both. A
+ * rule that needs a setting of a node gets it through {@code HostResources}, as the capacity does.
  *
  * <p>The rules follow Elasticsearch's allocation deciders.
  */

@@ -2,6 +2,7 @@ package io.rankmesh.internal.controlplane.core.reconcile;
 
 import io.rankmesh.internal.controlplane.core.allocation.Snapshot;
 import io.rankmesh.internal.controlplane.core.allocation.Snapshot.Availability;
+import io.rankmesh.internal.controlplane.core.allocation.Snapshot.Membership;
 import io.rankmesh.internal.controlplane.core.allocation.Snapshot.NodeInfo;
 import io.rankmesh.internal.controlplane.core.allocation.Snapshot.Phase;
 import io.rankmesh.internal.controlplane.core.allocation.Snapshot.RankInfo;
@@ -13,7 +14,6 @@ import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.ServiceReport;
-import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,11 +28,7 @@ import java.util.TreeMap;
 final class AllocatorInput {
   private AllocatorInput() {}
 
-  /**
-   * @param isJoining whether a node has recently arrived
-   * @param hasShrunk whether a node has gone since the last one arrived
-   */
-  static Snapshot of(MeshState state, boolean isJoining, boolean hasShrunk) {
+  static Snapshot of(MeshState state, Membership membership) {
     HostPool pool = state.hosts();
     Map<HostNode, Map<WorldId, ServiceReport>> reports =
         new TreeMap<>(Comparator.comparing(HostNode::node));
@@ -55,11 +51,7 @@ final class AllocatorInput {
                     pool.resourcesOf(host),
                     own)));
     return new Snapshot(
-        nodes,
-        state.services().stream().map(AllocatorInput::service).toList(),
-        isJoining,
-        hasShrunk,
-        pool.anyLeavingNode().map(ClusterNode::address));
+        nodes, state.services().stream().map(AllocatorInput::service).toList(), membership);
   }
 
   private static Availability availability(HostPool pool, HostNode host) {

@@ -85,7 +85,7 @@ final class Placement {
       Collection<ProcSlot> slots,
       Predicate<HostNode> isPermitted) {
     if (world.isService()) {
-      Snapshot snapshot = AllocatorInput.of(state, /* isJoining= */ false, /* hasShrunk= */ false);
+      Snapshot snapshot = AllocatorInput.of(state, Snapshot.Membership.STABLE);
       List<Integer> ranks = slots.stream().map(ProcSlot::rank).toList();
       return onHosts(state, world, Allocator.move(snapshot, world.id(), ranks, isPermitted));
     }

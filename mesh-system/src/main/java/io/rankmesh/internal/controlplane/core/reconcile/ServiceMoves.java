@@ -2,9 +2,11 @@ package io.rankmesh.internal.controlplane.core.reconcile;
 
 import io.rankmesh.admin.WaitReason;
 import io.rankmesh.admin.WorldCause;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.allocation.Allocator;
 import io.rankmesh.internal.controlplane.core.allocation.Plan;
 import io.rankmesh.internal.controlplane.core.allocation.Ruling;
+import io.rankmesh.internal.controlplane.core.allocation.Snapshot.Membership;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.LastPlan;
@@ -14,6 +16,7 @@ import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.RankGoal.Cause;
+import io.rankmesh.internal.protocol.WorldUpdate;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
@@ -24,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Carries out the plans of the {@link Allocator}: starts the ranks of services, and moves them. A
@@ -107,10 +112,20 @@ public final class ServiceMoves {
     start(world, switched, now);
   }
 
-  /** Runs a round of planning. Call it when all services are reconciled. */
-  void advance(Instant now) {
+  /**
+   * Runs a round of planning. Call it when all services are reconciled.
+   *
+   * @param unannouncedHosts the number of hosts that are up, and have not announced themselves
+   */
+  void advance(int unannouncedHosts, Instant now) {
+    Membership membership =
+        new Membership(
+            state.hosts().all().size() + unannouncedHosts,
+            isPostponed,
+            hasShrunk,
+            state.hosts().anyLeavingNode().isPresent());
     Map<WorldState, Plan> plans = new LinkedHashMap<>();
-    Allocator.plan(AllocatorInput.of(state, isPostponed, hasShrunk))
+    Allocator.plan(AllocatorInput.of(state, membership))
         .forEach((id, plan) -> plans.put(state.world(id).orElseThrow(), plan));
     plans.forEach((world, plan) -> apply(world, plan, now));
     switches.begin(plans, isPostponed, now);
@@ -193,7 +208,31 @@ public final class ServiceMoves {
     unplaced.forEach(
         (why, ranks) ->
             causes.add(new WorldCause.Unplaced(RankSet.of(ranks), why.reason(), isTemporary(why))));
+    causes.forEach(cause -> warnOfLostShards(world, cause, plan));
     world.lastPlan(new LastPlan(causes, world.lastPlan().delayedMoves(), refused, plan.nodes()));
+  }
+
+  /** Warns when shards begin to have no place for any replica. A missing second one is no news. */
+  private static void warnOfLostShards(WorldState world, WorldCause.Unplaced cause, Plan plan) {
+    IntPredicate isRefused =
+        rank -> plan.obstacles().get(rank) instanceof Ruling.No && !hasProcess(world, rank);
+    int[] lost =
+        cause.ranks().stream()
+            .filter(rank -> world.layout().otherReplicas(rank).allMatch(isRefused))
+            .filter(
+                rank ->
+                    !world
+                        .layout()
+                        .ranksOf(world.layout().shardOf(rank))
+                        .allMatch(world.lastPlan()::isGivenUp))
+            .toArray();
+    if (!cause.isTemporary() && lost.length > 0) {
+      RankSet ranks = RankSet.of(IntStream.of(lost));
+      String warning =
+          "its shard is down: " + new WorldCause.Unplaced(ranks, cause.reason(), false);
+      world.publish(
+          new WorldUpdate.Notice(new WorldEvent.ProcWarning(world.id().proc(lost[0]), warning)));
+    }
   }
 
   /** A service that has no host at all is between two nodes, so its callers wait. */

@@ -297,7 +297,7 @@ public final class Services {
   public void plan(Instant now) {
     changed.forEach(id -> state.converging(id).ifPresent(world -> world.unpublished().status()));
     changed.clear();
-    moves.advance(now);
+    moves.advance(unannounced.size(), now);
     sendPlans();
   }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.admin.WaitReason;
 import io.rankmesh.admin.WorldCause;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.allocation.Plan;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
@@ -13,11 +14,13 @@ import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.RankGoal.Cause;
 import io.rankmesh.internal.protocol.ServiceReport;
+import io.rankmesh.internal.protocol.WorldUpdate;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -43,6 +46,9 @@ final class Switches {
   private static final int MIN_SWITCHES = 2;
 
   private static final int RANKS_PER_SWITCH = 10;
+
+  private static final String EVICTION =
+      "stops, because a shard with fewer replicas needs its room; add a node to get it back";
 
   private final MeshState state;
   private final Launcher launcher;
@@ -134,6 +140,10 @@ final class Switches {
         switching.put(slot.proc(), next);
       }
     }
+    confirmed.stream()
+        .filter(slot -> plan.evicted().contains(slot.rank()))
+        .map(slot -> new WorldEvent.ProcWarning(slot.proc(), EVICTION))
+        .forEach(warning -> world.publish(new WorldUpdate.Notice(warning)));
     world.goal().outdate(confirmed, Cause.RESTART); // only the evicted ones have no goal yet
     launcher.stopImmediately(world, confirmed);
     world.lastPlan(world.lastPlan().with(causes(delays)));
@@ -145,12 +155,24 @@ final class Switches {
     for (ProcSlot slot : world.ranks().get(RankSet.of(plan.obstacles().keySet()))) {
       WaitReason reason = requireNonNull(plan.obstacles().get(slot.rank())).reason();
       if (slot.state().isActive()) {
-        delays.put(
-            slot.rank(),
-            leaveDelay().filter(leave -> leave.reason == reason).orElse(new Delay(reason)));
+        delays.put(slot.rank(), new Delay(reason, nodeBehind(reason, world)));
       }
     }
     return delays;
+  }
+
+  private Optional<String> nodeBehind(WaitReason reason, WorldState world) {
+    return switch (reason) {
+      case NODE_LEAVING -> leaveDelay().flatMap(Delay::node);
+      case HOST_UNREACHABLE ->
+          world
+              .members()
+              .hosts()
+              .filter(host -> state.hosts().isUnreachable(host.clusterNode()))
+              .map(HostNode::node)
+              .min(Comparator.naturalOrder());
+      default -> Optional.empty();
+    };
   }
 
   /** Returns the members that should stop, and whose next host needs no more time to prepare. */

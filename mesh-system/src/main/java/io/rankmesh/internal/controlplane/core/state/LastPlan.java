@@ -32,6 +32,11 @@ public record LastPlan(
         .findAny();
   }
 
+  /** Returns whether a rank will get no place until the cluster changes. */
+  public boolean isGivenUp(int rank) {
+    return unplaced.stream().anyMatch(some -> !some.isTemporary() && some.ranks().contains(rank));
+  }
+
   /** Returns the same with the delays that the switches have added. */
   public LastPlan with(List<WorldCause.MoveDelayed> delays) {
     return new LastPlan(unplaced, delays, refused, nodes);

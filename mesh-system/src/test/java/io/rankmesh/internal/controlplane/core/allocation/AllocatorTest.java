@@ -40,7 +40,7 @@ class AllocatorTest {
     assertThat(fleet.plan().cancelled()).isEmpty();
 
     fleet.node("b").availability = Availability.UNREACHABLE;
-    assertThat(fleet.plan().cancelled()).containsExactly(Map.entry(0, WaitReason.NO_HOST));
+    assertThat(fleet.plan().cancelled()).containsExactly(Map.entry(0, WaitReason.HOST_UNREACHABLE));
   }
 
   @Test
@@ -197,5 +197,36 @@ class AllocatorTest {
             here ->
                 fits(
                     large - here, small - (capacities[node] - 3 * here) / 2, capacities, node + 1));
+  }
+
+  @Test
+  @DisplayName("SA-38: a replica that a rule refuses does not take the priority of the only other")
+  void theOnlyReplicaGetsRoomAlthoughTheOtherIsRefused() {
+    Fleet fleet =
+        new Fleet()
+            .nodes("abcd", 40)
+            .index("shard=6,replica=2", 10, "d-d-a-a-bdb-")
+            .service(new WorldId("words"), "shard=12,replica=2", 5, "bdbdb-b-c-c-c-c-c-c-c-c-");
+    fleet.node("a").availability = Availability.LEAVING;
+    fleet.node("d").version = "2";
+    fleet.isJoining = true;
+
+    assertThat(fleet.converge()).isEqualTo(2);
+  }
+
+  @Test
+  @DisplayName("SA-39: a cluster that is filled to the last rank still separates all replicas")
+  void theLastFreeRoomIsNotInOneZone() {
+    Fleet fleet = new Fleet().nodes("abcdef", 1).index("shard=3,replica=2", 1, "");
+    "abcdef"
+        .chars()
+        .forEach(name -> fleet.node("" + (char) name).zone = Optional.of("" + name % 3));
+
+    Map<Integer, HostNode> hosts = fleet.plan().placed();
+
+    assertThat(
+            IntStream.range(0, 6)
+                .mapToObj(rank -> List.of(rank / 2, fleet.node(hosts.get(rank).node()).zone)))
+        .doesNotHaveDuplicates();
   }
 }

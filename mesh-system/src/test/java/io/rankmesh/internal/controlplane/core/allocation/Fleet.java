@@ -135,9 +135,8 @@ final class Fleet {
     return new Snapshot(
         nodes.values().stream().map(this::info).toList(),
         infos,
-        isJoining,
-        /* hasShrunk= */ false,
-        Optional.empty());
+        new Snapshot.Membership(
+            nodes.size(), isJoining, /* hasShrunk= */ false, /* isAnyLeaving= */ false));
   }
 
   private NodeInfo info(Node node) {

@@ -26,12 +26,23 @@ class RulesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "USABLE")
+  @EnumSource(names = {"LEAVING", "DEDICATED"})
   void aNodeThatIsNotUsableTakesNothing(Availability availability) {
     fleet.index("part=1", 0, "-").node("a").availability = availability;
 
     assertThat(fleet.ruling(0, "a")).isEqualTo(no(WaitReason.NO_HOST));
     assertThat(fleet.ruling(0, "b")).isEqualTo(Ruling.YES);
+  }
+
+  @Test
+  @DisplayName("SA-38: a rank waits for a silent node only if that has room")
+  void aRankWaitsForASilentNodeThatHasRoom() {
+    fleet.index("part=3", 20, "ab?").node("c").availability = Availability.UNREACHABLE;
+    assertThat(fleet.plan().obstacles())
+        .containsValue(new Ruling.Wait(WaitReason.HOST_UNREACHABLE));
+
+    fleet.node("c").capacity = 19;
+    assertThat(fleet.plan().obstacles()).containsValue(new Ruling.No(WaitReason.NO_ROOM));
   }
 
   @Test
