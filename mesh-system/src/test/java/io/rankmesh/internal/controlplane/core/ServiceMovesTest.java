@@ -591,7 +591,6 @@ class ServiceMovesTest {
     services = Map.of(TRAIN, Shape.parse("part=8"));
     join("1", "a", "b", "c", "d");
     hosts.fails = (node, rank) -> "wxyz".contains(node) && rank == broken;
-    hosts.doesTimePass = false;
 
     Iterator<String> old = List.of("a", "b", "c", "d").iterator();
     for (String node : List.of("w", "x", "y", "z")) {
