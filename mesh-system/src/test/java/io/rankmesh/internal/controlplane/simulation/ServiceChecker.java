@@ -4,6 +4,8 @@ import io.rankmesh.admin.WaitReason;
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.topology.ProcId;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -83,13 +85,20 @@ final class ServiceChecker {
                     .filter(slot -> slot.state().isActive())
                     .filter(
                         slot ->
-                            world.goal().isOutdated(slot)
-                                || slot.host().filter(state.hosts()::isGivingUpRanks).isPresent()))
+                            world.goal().isOutdated(slot) || isOnLeavingHost(state, world, slot)))
         .filter(
             slot ->
                 plane.publishedCauses(slot.proc().world()).stream()
                     .noneMatch(cause -> explains(plane, cause, slot.proc())))
         .map(slot -> slot.proc() + " waits to move or restart without a cause");
+  }
+
+  /** No move is planned from a host that has been silent since a takeover. */
+  private static boolean isOnLeavingHost(MeshState state, WorldState world, ProcSlot slot) {
+    return slot.host()
+        .filter(state.hosts()::isGivingUpRanks)
+        .flatMap(host -> world.members().on(host))
+        .isPresent();
   }
 
   /** Returns whether a cause names a rank, and can be true while all members respond. */

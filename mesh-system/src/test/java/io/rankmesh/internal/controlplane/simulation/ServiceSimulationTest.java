@@ -48,7 +48,10 @@ class ServiceSimulationTest {
         920_009_312,
         617,
         1241,
-        1494
+        1494,
+        3040,
+        3110,
+        116_000_872
       })
   void aSeedThatHasOnceFailedPasses(long seed) {
     Seeds.run(LongStream.of(seed), ServiceSimulation::new);

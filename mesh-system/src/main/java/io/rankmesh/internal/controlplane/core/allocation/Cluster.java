@@ -6,7 +6,6 @@ import io.rankmesh.internal.controlplane.core.allocation.Snapshot.NodeInfo;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** A {@link Snapshot} as a graph of objects, in which one plan records its decisions. */
@@ -34,7 +33,7 @@ final class Cluster {
             .reduce((a, b) -> a.id().incarnation().number() > b.id().incarnation().number() ? a : b)
             .map(NodeInfo::version)
             .orElse("");
-    Map<NodeInfo, Room> rooms = new IdentityHashMap<>();
+    IdentityHashMap<NodeInfo, Room> rooms = new IdentityHashMap<>();
     snapshot.nodes().forEach(node -> rooms.put(node, new Room(node)));
     snapshot.services().forEach(info -> services.add(new Service(this, info, rooms::get)));
     this.isUpdating =
