@@ -47,7 +47,7 @@ final class ServiceText {
   }
 
   private static Table.Quantity size(long bytes) {
-    return new Table.Quantity(Measures.bytes(bytes));
+    return new Table.Quantity(Measures.bytes((double) bytes));
   }
 
   private static String replicas(ServiceStatus service) {
