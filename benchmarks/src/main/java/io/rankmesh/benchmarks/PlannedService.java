@@ -1,6 +1,7 @@
 package io.rankmesh.benchmarks;
 
 import static io.rankmesh.benchmarks.Results.require;
+import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -68,7 +69,7 @@ final class PlannedService {
     serve();
     worlds.hosts().removed(host.clusterNode(), NOW);
     worlds.takeEffects(NOW);
-    return plan(serving.remove(host).size());
+    return plan(requireNonNull(serving.remove(host)).size());
   }
 
   private Duration plan(int expectedStarts) {
