@@ -176,7 +176,7 @@ class ServiceMetricsTest {
   }
 
   @Test
-  @DisplayName("AM-12: a shard that lacks a replica is told from one that is down")
+  @DisplayName("AM-12: shards that lack a replica and shards that are down count separately")
   void countsShardsByTheirHealth() {
     observe(kit.system());
     TestActorMesh<Query> index =

@@ -27,10 +27,10 @@ import java.util.function.Predicate;
 final class RoomSearch {
   /** What the search may do to other ranks, from the least harm to the most. */
   private enum Means {
-    /** It may revise the choices of this plan. */
+    /** Choose other hosts for ranks that this plan has only just placed. */
     REVISE,
     MOVE,
-    /** It may stop a replica of a shard that would still have more than the rank's own. */
+    /** Stop a replica of a shard that has at least two more than the one that needs room. */
     EVICT
   }
 

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One rank of a service: what it does now, and where the plan has it so far. */
+/** One rank of a service, with its current state and its planned host. */
 final class ServiceRank {
   private final Service service;
   private final int number;

@@ -99,7 +99,7 @@ public final class HostPool {
     try {
       versions.put(node, new AppVersion(version, Version.parse(version)));
     } catch (IllegalArgumentException e) {
-      // An application that embeds a host may use any text.
+      // The app-version of an embedded host need not be a version number.
       versions.put(node, new AppVersion(version, NO_VERSION.order));
     }
   }
