@@ -1,5 +1,7 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.admin.WaitReason;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Checks the rules of placement at each step, and that no single step could improve the placement
@@ -26,9 +29,6 @@ final class PlacementChecker {
   /** The host that each rank had, or had reserved, at the last step. */
   private Map<ProcId, HostNode> assigned = Map.of();
 
-  /** The services at the last step. One that is loaded from the store brings its hosts along. */
-  private Set<WorldState> known = Set.of();
-
   private Optional<Plane> lastPlane = Optional.empty();
 
   PlacementChecker(Mesh mesh) {
@@ -39,9 +39,9 @@ final class PlacementChecker {
   void decided(Plane plane) {
     MeshState state = plane.state();
     Map<ProcId, HostNode> now = new HashMap<>();
-    for (WorldState world : state.services()) {
+    for (WorldState world : state.worlds()) {
       for (ProcSlot slot : world.ranks().all()) {
-        if (slot.hasProcess()) {
+        if (world.isService() && world.isConverging() && slot.hasProcess()) {
           world
               .hosts()
               .next(slot.rank())
@@ -56,13 +56,12 @@ final class PlacementChecker {
             WorldState world = state.world(rank.world()).orElseThrow();
             ProcSlot slot = world.slot(rank).orElseThrow();
             boolean hasStayed = slot.host().equals(Optional.of(host)) && assigned.containsKey(rank);
-            if (known.contains(world) && !host.equals(assigned.get(rank)) && !hasStayed) {
+            if (!host.equals(assigned.get(rank)) && !hasStayed) {
               checkAssignment(state, world, slot, host);
             }
           });
     }
     assigned = now;
-    known = Set.copyOf(state.services());
     lastPlane = Optional.of(plane).filter(Plane::hasTakenOver);
   }
 
@@ -93,9 +92,28 @@ final class PlacementChecker {
     return state.hosts().isUsable(host, world)
         && !hasOtherReplica(world, host, rank)
         && world.members().on(host, report -> report.failed().ranks().isEmpty())
-        && usedBytes(state, host) + rankBytes(world.id()) <= capacity(state, host)
+        && usedBytes(state, host) + leftoverBytes(state, host) + rankBytes(world.id())
+            <= capacity(state, host)
         && (rankBytes(world.id()) == 0
+            || state.services().stream().noneMatch(PlacementChecker::waitsForRoom)
             || state.services().stream().noneMatch(any -> isAnyRankLeaving(any, host)));
+  }
+
+  /** Returns the memory of the stuck members of stopped services. */
+  private long leftoverBytes(MeshState state, HostNode host) {
+    return state.hosts().declarations().entrySet().stream()
+        .filter(service -> state.converging(service.getKey()).isEmpty())
+        .flatMap(service -> Stream.ofNullable(service.getValue().get(host)))
+        .mapToLong(report -> report.loads().held().size() * report.rankBytes())
+        .sum();
+  }
+
+  /** Returns whether a rank of a service waits for others to leave a host. */
+  static boolean waitsForRoom(WorldState world) {
+    return Stream.concat(
+            world.lastPlan().unplaced().stream().map(WorldCause.Unplaced::reason),
+            world.lastPlan().delayedMoves().stream().map(WorldCause.MoveDelayed::reason))
+        .anyMatch(WaitReason.FREEING_ROOM::equals);
   }
 
   private static boolean isAnyRankLeaving(WorldState world, HostNode host) {

@@ -51,7 +51,9 @@ class ServiceSimulationTest {
         1494,
         3040,
         3110,
-        116_000_872
+        116_000_872,
+        116_102_367,
+        116_102_545
       })
   void aSeedThatHasOnceFailedPasses(long seed) {
     Seeds.run(LongStream.of(seed), ServiceSimulation::new);

@@ -17,7 +17,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Checks each request to stop a serving member of a service, when a control plane sends it. The new
@@ -132,10 +131,7 @@ final class SwitchChecker {
   }
 
   private static boolean mayWaitForRoom(WorldState world, SimulatedProc evicted) {
-    return Stream.concat(
-                world.lastPlan().unplaced().stream().map(WorldCause.Unplaced::reason),
-                world.lastPlan().delayedMoves().stream().map(WorldCause.MoveDelayed::reason))
-            .anyMatch(WaitReason.FREEING_ROOM::equals)
+    return PlacementChecker.waitsForRoom(world)
         || world.ranks().count(RankState.Stopping.class)
             > (world.id().equals(evicted.id().world()) ? 1 : 0);
   }
