@@ -118,6 +118,8 @@ final class PlannedService {
             layout,
             Optional.of(Duration.ofMinutes(1)),
             /* rankBytes= */ 1,
+            /* returnTimeout= */ Duration.ZERO,
+            /* localShards= */ Set.of(),
             PlanId.NONE,
             /* isReady= */ !ranks.isEmpty(),
             new Loads(ranks, Set.of(), Set.of(), !ranks.isEmpty()),

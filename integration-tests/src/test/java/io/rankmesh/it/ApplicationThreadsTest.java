@@ -71,6 +71,8 @@ class ApplicationThreadsTest {
           "runs in the thread that starts or closes a mesh",
           "ActorType.of|ServiceSpec.of|Mesh.service|ActorRuntime.(runBlocking|reportProgress)",
           "is the code of an actor",
+          "TestActorMesh.of",
+          "runs in the thread that starts a rank",
           "Preparation.of",
           "runs on a thread of its own",
           "Compute.(run|execute|map|tryMap|flow)|RankLocal.of|RankContext.checkpoint",

@@ -275,6 +275,8 @@ public final class HostAgent {
         .onMessage(
             HostAgentCommand.PreparationChanged.class,
             then(children.services()::onPreparationChanged))
+        .onMessage(
+            HostAgentCommand.ShardsListed.class, then(listed -> children.services().reportSoon()))
         .onMessage(HostAgentCommand.MemberChanged.class, then(children.services()::onMemberChanged))
         .onMessage(
             HostAgentCommand.ReportServices.class, then(due -> lastPoll.ifPresent(this::announce)))

@@ -37,6 +37,8 @@ public final class ServiceSpec<M> {
   /** Long enough to start two replicas one after the other, if they need no preparation. */
   private static final Duration LEAVE_TIMEOUT_OF_REPLICAS = Duration.ofSeconds(10);
 
+  private static final Duration MAX_RETURN_TIMEOUT = Duration.ofDays(1);
+
   private final WorldId id;
   private final Shape shape;
   private final Optional<String> replicas;
@@ -45,6 +47,8 @@ public final class ServiceSpec<M> {
   private final Function2<SpawnContext, Optional<?>, Behavior<M>> behavior;
   private final Optional<M> stopMessage;
   private final long memoryPerRank;
+  private final Optional<LocalShards> localShards;
+  private final Duration returnTimeout;
 
   private ServiceSpec(
       WorldId id,
@@ -54,7 +58,9 @@ public final class ServiceSpec<M> {
       Optional<Preparation<?>> preparation,
       Function2<SpawnContext, Optional<?>, Behavior<M>> behavior,
       Optional<M> stopMessage,
-      long memoryPerRank) {
+      long memoryPerRank,
+      Optional<LocalShards> localShards,
+      Duration returnTimeout) {
     if (id.isReserved() || id.name().equals(ProcMessage.AGENT_NAME)) {
       throw new IllegalArgumentException(
           "service "
@@ -73,6 +79,8 @@ public final class ServiceSpec<M> {
     this.behavior = behavior;
     this.stopMessage = stopMessage;
     this.memoryPerRank = memoryPerRank;
+    this.localShards = localShards;
+    this.returnTimeout = returnTimeout;
   }
 
   /**
@@ -95,7 +103,9 @@ public final class ServiceSpec<M> {
         Optional.empty(),
         (spawn, none) -> behavior.apply(spawn),
         Optional.empty(),
-        0);
+        0,
+        Optional.empty(),
+        Duration.ZERO);
   }
 
   /**
@@ -124,7 +134,9 @@ public final class ServiceSpec<M> {
         Optional.of(preparation),
         (spawn, value) -> behavior.apply(spawn, (P) value.orElseThrow()),
         Optional.empty(),
-        0);
+        0,
+        Optional.empty(),
+        Duration.ZERO);
   }
 
   /**
@@ -146,7 +158,9 @@ public final class ServiceSpec<M> {
         preparation,
         behavior,
         Optional.of(requireNonNull(message, "message")),
-        memoryPerRank);
+        memoryPerRank,
+        localShards,
+        returnTimeout);
   }
 
   /**
@@ -182,7 +196,9 @@ public final class ServiceSpec<M> {
         preparation,
         behavior,
         stopMessage,
-        memoryPerRank);
+        memoryPerRank,
+        localShards,
+        returnTimeout);
   }
 
   /**
@@ -205,7 +221,79 @@ public final class ServiceSpec<M> {
               .formatted(id, MAX_MEMORY, bytes));
     }
     return new ServiceSpec<>(
-        id, shape, replicas, messages, preparation, behavior, stopMessage, bytes);
+        id,
+        shape,
+        replicas,
+        messages,
+        preparation,
+        behavior,
+        stopMessage,
+        bytes,
+        localShards,
+        returnTimeout);
+  }
+
+  /**
+   * Returns a copy for a service whose preparation keeps each shard on the node's disk. The mesh
+   * then prefers a node that has a shard's files, and says when a node should delete them.
+   *
+   * @throws IllegalArgumentException if the service has no preparation
+   */
+  public ServiceSpec<M> withLocalShards(LocalShards shards) {
+    if (preparation.isEmpty()) {
+      throw new IllegalArgumentException(
+          "service %s: local shards need a preparation that opens their files; pass one to ServiceSpec.of"
+              .formatted(id));
+    }
+    return new ServiceSpec<>(
+        id,
+        shape,
+        replicas,
+        messages,
+        preparation,
+        behavior,
+        stopMessage,
+        memoryPerRank,
+        Optional.of(requireNonNull(shards, "shards")),
+        returnTimeout);
+  }
+
+  /**
+   * Returns a copy whose replicas wait for their node to return from a restart or a crash, instead
+   * of loading elsewhere. A node that shuts down then leaves at once. <b>A shard has one replica
+   * fewer during the wait</b>, and requests to that replica fail.
+   *
+   * <p>A replica waits only while another one of its shard serves on a node that stays. The wait
+   * ends when a node joins in the place of the old one, whatever its address, or when the time is
+   * up. It corresponds to the delayed allocation of Elasticsearch.
+   *
+   * @param timeout from the start of the node's shutdown, or from its removal after a crash; zero
+   *     for no wait. If nodes declare different timeouts, the longest applies.
+   * @throws IllegalArgumentException if the service has no replicas, or the timeout is negative or
+   *     longer than a day
+   */
+  public ServiceSpec<M> withReturnTimeout(Duration timeout) {
+    if (replicas.isEmpty()) {
+      throw new IllegalArgumentException(
+          "service %s: only a replica can wait for its node; call withReplicas first"
+              .formatted(id));
+    }
+    if (timeout.isNegative() || timeout.compareTo(MAX_RETURN_TIMEOUT) > 0) {
+      throw new IllegalArgumentException(
+          "service %s: the return timeout must be between zero and one day, was %s"
+              .formatted(id, timeout));
+    }
+    return new ServiceSpec<>(
+        id,
+        shape,
+        replicas,
+        messages,
+        preparation,
+        behavior,
+        stopMessage,
+        memoryPerRank,
+        localShards,
+        timeout);
   }
 
   /** Returns the name of the service's world, which is also the name of each member. */
@@ -235,6 +323,15 @@ public final class ServiceSpec<M> {
   /** Returns the declared memory of a rank, in bytes; 0 if the ranks may fill any node. */
   public long memoryPerRank() {
     return memoryPerRank;
+  }
+
+  public Optional<LocalShards> localShards() {
+    return localShards;
+  }
+
+  /** Returns how long a replica waits for its node to return; zero if it does not wait. */
+  public Duration returnTimeout() {
+    return returnTimeout;
   }
 
   public Class<M> messages() {

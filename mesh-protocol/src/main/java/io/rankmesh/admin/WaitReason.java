@@ -27,6 +27,8 @@ public enum WaitReason {
   UPDATE_IN_PROGRESS("an update is replacing the nodes"),
   /** A node has joined within the last {@code mesh.system.rebalance-delay}. */
   NODE_JOINED("a node has just joined, and more may follow (mesh.system.rebalance-delay)"),
+  /** The node of the ranks has gone, and they wait for it while other replicas serve. */
+  NODE_ABSENT("their node may return; they load elsewhere when the return timeout is up"),
   /** A node is shutting down, and may be running the control plane. */
   NODE_LEAVING("%s is leaving the cluster"),
   /** The current host of the ranks is unreachable, so it would not receive their stop. */

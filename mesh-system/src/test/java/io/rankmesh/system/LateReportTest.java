@@ -43,6 +43,8 @@ class LateReportTest {
           new ServiceLayout(Shape.of(1), Optional.empty()),
           /* leaveTimeout= */ Optional.of(Duration.ofMinutes(1)),
           /* rankBytes= */ 0,
+          /* returnTimeout= */ Duration.ZERO,
+          /* localShards= */ Set.of(),
           PlanId.NONE,
           /* isReady= */ false,
           ServiceReport.Loads.NONE,

@@ -53,6 +53,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,6 +74,7 @@ final class LocalService<M> {
   private static final AtomicLong INCARNATIONS = new AtomicLong();
 
   private final ActorSystem<?> system;
+  private final IntFunction<ServiceSpec<M>> specOfRank;
   private final ServiceSpec<M> spec;
   private final ActorRef<SystemMessage> controlPlane;
   private final ServiceClient client;
@@ -85,10 +87,11 @@ final class LocalService<M> {
   private record Proc(
       ActorRef<ProcMessage> agent, CompletableFuture<Done> terminated, Optional<?> prepared) {}
 
-  LocalService(ActorTestKit kit, ServiceSpec<M> spec) {
+  LocalService(ActorTestKit kit, IntFunction<ServiceSpec<M>> specOfRank) {
     UnsupportedSettings.check(kit.system().settings().config());
     this.system = kit.system();
-    this.spec = spec;
+    this.specOfRank = specOfRank;
+    this.spec = specOfRank.apply(0);
     this.controlPlane =
         kit.spawn(Behaviors.receiveMessage(new Reporter()::onMessage), MeshProps.DEFAULT);
     ControlPlaneClient connection = new ControlPlaneClient(system, controlPlane);
@@ -97,18 +100,24 @@ final class LocalService<M> {
     Adapter.toClassic(system).registerOnTermination(this::releaseAll);
   }
 
+  /** Returns the declaration of rank 0, whose name and shape are those of all ranks. */
+  ServiceSpec<M> spec() {
+    return spec;
+  }
+
   ActorMesh<M> handle() {
     return handle;
   }
 
   void start(int rank) {
     ProcId id = spec.id().proc(rank);
-    Optional<?> prepared = prepare(id);
+    ServiceSpec<M> own = specOfRank.apply(rank);
+    Optional<?> prepared = prepare(own, id);
     ProcSetup setup = setup(id);
     CompletableFuture<Done> serving = new CompletableFuture<>();
     MemberSetup<M> member =
         new MemberSetup<>(
-            spec,
+            own,
             CompletableFuture.completedFuture(prepared),
             Optional::empty,
             state -> {
@@ -137,7 +146,7 @@ final class LocalService<M> {
             List.of()));
   }
 
-  private Optional<?> prepare(ProcId id) {
+  private static Optional<?> prepare(ServiceSpec<?> spec, ProcId id) {
     try {
       return spec.preparation().isEmpty()
           ? Optional.empty()

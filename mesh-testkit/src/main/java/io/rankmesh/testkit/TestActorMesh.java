@@ -8,6 +8,7 @@ import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.topology.Shape;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -40,9 +41,14 @@ public final class TestActorMesh<M> implements AutoCloseable {
   private final LocalService<M> service;
 
   private TestActorMesh(ActorTestKit kit, ServiceSpec<M> spec, List<TestProbe<M>> probes) {
-    this.spec = spec;
+    this(kit, rank -> spec, probes);
+  }
+
+  private TestActorMesh(
+      ActorTestKit kit, IntFunction<ServiceSpec<M>> specOfRank, List<TestProbe<M>> probes) {
     this.probes = probes;
-    this.service = new LocalService<>(kit, spec);
+    this.service = new LocalService<>(kit, specOfRank);
+    this.spec = service.spec();
     try {
       for (int rank = 0; rank < spec.shape().size(); rank++) {
         service.start(rank);
@@ -58,9 +64,26 @@ public final class TestActorMesh<M> implements AutoCloseable {
    * thread, for one rank after the other.
    *
    * @throws AssertionError with the cause if a preparation or a start fails
+   * @throws IllegalArgumentException if the service has replicas and local shards
    */
   public static <M> TestActorMesh<M> of(ActorTestKit kit, ServiceSpec<M> spec) {
+    if (spec.replicas().isPresent() && spec.localShards().isPresent()) {
+      throw new IllegalArgumentException(
+          "service %s: the replicas of a shard would share their files; pass a function that gives each rank a declaration with a directory of its own"
+              .formatted(spec.id()));
+    }
     return new TestActorMesh<>(kit, spec, List.of());
+  }
+
+  /**
+   * Runs the members of a service like {@link #of(ActorTestKit, ServiceSpec)}, but as if each rank
+   * had a node of its own, for example with its own directory.
+   *
+   * @param specOfRank returns the declaration for each start of a rank, always with the same name
+   *     and shape
+   */
+  public static <M> TestActorMesh<M> of(ActorTestKit kit, IntFunction<ServiceSpec<M>> specOfRank) {
+    return new TestActorMesh<>(kit, specOfRank, List.of());
   }
 
   /**

@@ -32,6 +32,9 @@ public sealed interface HostAgentCommand extends DeadLetterSuppression {
   /** The preparation of a rank has ended, is overdue, has been closed or may be tried again. */
   record PreparationChanged(ProcId rank) implements HostAgentCommand {}
 
+  /** The shards on the node's disk have been listed. */
+  record ShardsListed() implements HostAgentCommand {}
+
   /** The member of a service has a new state. */
   record MemberChanged(ProcIncarnation proc, MemberSetup.State state) implements HostAgentCommand {}
 

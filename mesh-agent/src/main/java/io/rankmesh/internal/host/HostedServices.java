@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,6 +93,7 @@ public final class HostedServices {
     services.forEach(
         (id, service) -> {
           service.expect(plan.arriving().getOrDefault(id, RankSet.none()));
+          service.delete(plan.obsolete().getOrDefault(id, Set.of()));
           if (plan.ready().contains(id) && service.ready.complete(Done.getInstance())) {
             reportSoon();
           }
@@ -127,11 +129,14 @@ public final class HostedServices {
   }
 
   /**
+   * Omits the services whose disks are still being listed, so that no rank is placed without that.
+   *
    * @param isStopping tests whether a proc has been told to stop. A control plane that has just
    *     taken over may not know that.
    */
   Map<WorldId, ServiceReport> report(Predicate<ProcIncarnation> isStopping) {
     return services.values().stream()
+        .filter(service -> service.localShards().isPresent())
         .collect(
             Collectors.toMap(service -> service.spec.id(), service -> service.report(isStopping)));
   }
@@ -162,7 +167,8 @@ public final class HostedServices {
     return Optional.ofNullable(services.get(proc.world()));
   }
 
-  private void reportSoon() {
+  /** Tells the control plane about the services, together with the changes that follow shortly. */
+  public void reportSoon() {
     HostAgentCommand due = new HostAgentCommand.ReportServices();
     if (!timers.isTimerActive(due)) {
       int ranks = services.values().stream().mapToInt(service -> service.spec.shape().size()).sum();
@@ -178,6 +184,7 @@ public final class HostedServices {
     final ServiceSpec<?> spec;
     final ServiceLayout layout;
     final CompletableFuture<Done> ready;
+    final Optional<ShardFiles> files;
     final StartFailures failures = new StartFailures();
     final Map<ProcIncarnation, State> members = new HashMap<>();
 
@@ -191,6 +198,35 @@ public final class HostedServices {
       this.spec = spec;
       this.layout = new ServiceLayout(spec.shape(), spec.replicas());
       this.ready = ready;
+      this.files =
+          spec.localShards()
+              .map(
+                  disk ->
+                      new ShardFiles(
+                          spec.id(),
+                          layout.shards().size(),
+                          disk,
+                          ShardFiles.Times.DEFAULT,
+                          preparations::onOwnThread,
+                          () -> agent.tell(new HostAgentCommand.ShardsListed())));
+      files.ifPresent(ShardFiles::start);
+    }
+
+    Optional<Set<Integer>> localShards() {
+      return files.map(ShardFiles::shards).orElse(Optional.of(Set.of()));
+    }
+
+    /** Deletes obsolete shards, apart from those that a rank uses, loads or has yet to close. */
+    void delete(Set<Integer> obsolete) {
+      if (!obsolete.isEmpty()) {
+        Set<Integer> inUse =
+            Stream.of(ahead.keySet(), ranksIn(State.class), preparations.loads(spec.id()).held())
+                .flatMap(Set::stream)
+                .map(layout::shardOf)
+                .collect(Collectors.toSet());
+        files.ifPresent(
+            disk -> disk.deleteAny(obsolete.stream().filter(shard -> !inUse.contains(shard))));
+      }
     }
 
     void expect(RankSet ranks) {
@@ -214,12 +250,23 @@ public final class HostedServices {
               proc,
               layout.shardOf(rank),
               spec.memoryPerRank(),
-              spec.preparation()
-                  .map(preparation -> () -> preparation.load(spec.shape().point(rank))),
+              spec.preparation().map(preparation -> () -> load(preparation, rank)),
               Collections.max(List.of(spec.leaveTimeout(), MIN_TIME_TO_LOAD)));
       reportSoon();
       return preparations.start(
-          request, () -> agent.tell(new HostAgentCommand.PreparationChanged(proc)));
+          request,
+          () -> {
+            files.ifPresent(ShardFiles::refresh);
+            agent.tell(new HostAgentCommand.PreparationChanged(proc));
+          });
+    }
+
+    /** Runs on the thread of the preparation. */
+    private Object load(Preparation<?> preparation, int rank) throws Exception {
+      if (files.isPresent()) {
+        files.get().awaitDeletion(layout.shardOf(rank));
+      }
+      return preparation.load(spec.shape().point(rank));
     }
 
     private void discard(int rank) {
@@ -293,6 +340,8 @@ public final class HostedServices {
           layout,
           spec.preparation().map(Preparation::leaveTimeout),
           spec.memoryPerRank(),
+          spec.returnTimeout(),
+          localShards().orElseThrow(),
           followed,
           ready.isDone(),
           new Loads(

@@ -293,7 +293,8 @@ final class Preparations {
     task.onChange.run();
   }
 
-  private void onOwnThread(Runnable code) {
+  /** Runs code of the application, which may block. */
+  void onOwnThread(Runnable code) {
     Thread thread = Threads.daemon("mesh-preparation", code);
     thread.setContextClassLoader(loader);
     Threads.startWhenPossible(thread::start);

@@ -15,6 +15,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.actor.LocalShards;
 import io.rankmesh.actor.Preparation;
 import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.admin.Environment;
@@ -76,17 +77,34 @@ class HostedServicesTest {
   private volatile boolean isLoadInterruptible;
   private CompletableFuture<Done> ready;
 
+  private final Set<Integer> files = ConcurrentHashMap.newKeySet();
+
+  private final class Disk implements LocalShards {
+    @Override
+    public Set<Integer> list() {
+      return Set.copyOf(files);
+    }
+
+    @Override
+    public void delete(int shard) {
+      step("delete", shard);
+      files.remove(shard);
+    }
+  }
+
   @BeforeEach
   void declare() {
     ready =
         HostAgent.declare(
             host.agent,
             ServiceSpec.of(
-                SERVE.name(),
-                TestHost.SHAPE.toString(),
-                String.class,
-                Preparation.of(this::load, LONG),
-                (spawn, value) -> member(spawn.rank())));
+                    SERVE.name(),
+                    TestHost.SHAPE.toString(),
+                    String.class,
+                    Preparation.of(this::load, LONG),
+                    (spawn, value) -> member(spawn.rank()))
+                .withLocalShards(new Disk()));
+    Waiting.until("the declaration", () -> report() != null);
   }
 
   @AfterEach
@@ -115,9 +133,32 @@ class HostedServicesTest {
   void aPlanWithoutTheServiceCancelsItsMoves() {
     prepare(0);
 
-    host.agent.tell(new HostMessage.ServicePlan(EPOCH, 0, Map.of(), Set.of()));
+    host.agent.tell(new HostMessage.ServicePlan(EPOCH, 0, Map.of(), Map.of(), Set.of()));
 
     awaitSteps(0, "load", "close");
+  }
+
+  @Test
+  @DisplayName("HA-40: a shard is deleted only when its value is closed, and loads only after that")
+  void aDeletionExcludesTheLoadsOfItsShard() {
+    files.add(0);
+    prepare(0);
+    awaitReport(report -> report.localShards().contains(0));
+    held.add("delete 0");
+    planToDelete(0, RankSet.range(0, 1));
+    awaitEarlierWork(0);
+    assertThat(steps(0)).containsExactly("load");
+
+    Waiting.untilAsserted(
+        () -> {
+          planToDelete(0, RankSet.none());
+          assertThat(steps(0)).containsExactly("load", "close", "delete");
+        });
+    awaitEarlierWork(0);
+    assertThat(steps(0)).containsExactly("load", "close", "delete");
+
+    gate.complete(Done.getInstance());
+    awaitSteps(0, "load", "close", "delete", "load");
   }
 
   @Test
@@ -162,7 +203,7 @@ class HostedServicesTest {
     prepare(0);
 
     host.agent.tell(
-        new HostMessage.ServicePlan(new Epoch(EPOCH.value() - 1), 0, Map.of(), Set.of()));
+        new HostMessage.ServicePlan(new Epoch(EPOCH.value() - 1), 0, Map.of(), Map.of(), Set.of()));
 
     assertThat(report().prepared()).containsExactly(0);
   }
@@ -432,7 +473,7 @@ class HostedServicesTest {
     plan();
     next(reports, report -> report.prepared().isEmpty());
     assertThat(ready).isNotDone();
-    host.agent.tell(new HostMessage.ServicePlan(EPOCH, 0, Map.of(), Set.of(SERVE)));
+    host.agent.tell(new HostMessage.ServicePlan(EPOCH, 0, Map.of(), Map.of(), Set.of(SERVE)));
     next(reports, ServiceReport::isReady);
     assertThat(ready).isDone();
     host.spawn(SERVICE, SERVE, 0);
@@ -492,7 +533,7 @@ class HostedServicesTest {
     TestProbe<HostMessage.Announcement> reports = subscribe();
 
     for (long number : List.of(1L, 2L)) {
-      host.agent.tell(new HostMessage.ServicePlan(EPOCH, number, Map.of(), Set.of()));
+      host.agent.tell(new HostMessage.ServicePlan(EPOCH, number, Map.of(), Map.of(), Set.of()));
       next(reports, report -> report.plan().equals(new ServiceReport.PlanId(EPOCH, number)));
     }
   }
@@ -565,7 +606,13 @@ class HostedServicesTest {
   private void plan(int... arriving) {
     host.agent.tell(
         new HostMessage.ServicePlan(
-            EPOCH, 0, Map.of(SERVE, RankSet.of(IntStream.of(arriving))), Set.of()));
+            EPOCH, 0, Map.of(SERVE, RankSet.of(IntStream.of(arriving))), Map.of(), Set.of()));
+  }
+
+  private void planToDelete(int shard, RankSet arriving) {
+    host.agent.tell(
+        new HostMessage.ServicePlan(
+            EPOCH, 0, Map.of(SERVE, arriving), Map.of(SERVE, Set.of(shard)), Set.of()));
   }
 
   private void prepare(int... ranks) {

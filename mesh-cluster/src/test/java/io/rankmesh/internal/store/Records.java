@@ -121,6 +121,7 @@ public final class Records {
         List.of(new WorldRecord.Death(0, NOW, "was killed by signal 9")),
         FailureGroup.of(
             List.of(RankFailure.ofProc(world.proc(2), new ProcHealth.Expired(), NOW, "node", 7))),
+        List.of(new WorldRecord.Absence(11, RankSet.range(2, 3), NOW)),
         Optional.of(NOW.plusSeconds(30)),
         Optional.of(
             new WorldRecord.Ending(
@@ -173,6 +174,7 @@ public final class Records {
         List.of(),
         List.of(),
         sample.group(),
+        List.of(),
         List.of(),
         List.of(),
         Optional.empty(),

@@ -14,6 +14,8 @@ import java.util.Set;
  * @param layout what the host has declared
  * @param leaveTimeout present if the declaration has a preparation
  * @param rankBytes the memory that the host has declared for a rank; 0 if it has not
+ * @param returnTimeout how long the host has declared that a replica waits for its node
+ * @param localShards the shards whose files are on the host's disk
  * @param plan the latest {@link HostMessage.ServicePlan} that the host has followed
  * @param isReady whether a {@link HostMessage.ServicePlan} has ever called the host ready
  * @param prepared the ranks whose prepared values wait for their members
@@ -27,6 +29,8 @@ public record ServiceReport(
     ServiceLayout layout,
     Optional<Duration> leaveTimeout,
     long rankBytes,
+    Duration returnTimeout,
+    Set<Integer> localShards,
     PlanId plan,
     boolean isReady,
     Loads loads,
@@ -79,6 +83,8 @@ public record ServiceReport(
         layout,
         Optional.empty(),
         0,
+        Duration.ZERO,
+        Set.of(),
         PlanId.NONE,
         false,
         Loads.NONE,

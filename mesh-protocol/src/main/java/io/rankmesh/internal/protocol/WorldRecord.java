@@ -47,6 +47,7 @@ public sealed interface WorldRecord extends ProtocolMessage {
    * @param group what the ranks were told about each other
    * @param deaths the latest losses that count toward the restart limit
    * @param failures the failures since the world was last LIVE
+   * @param absences the ranks of a service that wait for their nodes to return
    * @param evictionAt time at which the world is evicted unless it recovers
    */
   record Created(
@@ -62,6 +63,7 @@ public sealed interface WorldRecord extends ProtocolMessage {
       Group group,
       List<Death> deaths,
       List<FailureGroup> failures,
+      List<Absence> absences,
       Optional<Instant> evictionAt,
       Optional<Ending> ending)
       implements WorldRecord {
@@ -166,6 +168,14 @@ public sealed interface WorldRecord extends ProtocolMessage {
 
   /** A host of a world, with its host rank. */
   record Host(int rank, HostNode host) {}
+
+  /**
+   * The ranks of a service that wait for one node to return.
+   *
+   * @param number unique in the mesh
+   * @param since when the node began to shut down, or was removed
+   */
+  record Absence(long number, RankSet ranks, Instant since) {}
 
   /** The loss of a rank, with the reason as text. */
   record Death(int rank, Instant at, String reason) {}

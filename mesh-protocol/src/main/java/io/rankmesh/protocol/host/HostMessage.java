@@ -90,11 +90,17 @@ public sealed interface HostMessage extends ProtocolMessage {
    *     sends an announcement that names this number.
    * @param arriving the ranks that are about to start on the host. It prepares these, and discards
    *     any other unused value.
+   * @param obsolete the shards whose files the host should delete
    * @param ready the services that no longer keep the host from becoming ready
    * @hidden
    */
   @InternalApi
-  record ServicePlan(Epoch epoch, long number, Map<WorldId, RankSet> arriving, Set<WorldId> ready)
+  record ServicePlan(
+      Epoch epoch,
+      long number,
+      Map<WorldId, RankSet> arriving,
+      Map<WorldId, Set<Integer>> obsolete,
+      Set<WorldId> ready)
       implements HostMessage, OfEpoch {}
 
   /**

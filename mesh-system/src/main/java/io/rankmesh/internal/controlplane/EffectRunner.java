@@ -101,7 +101,8 @@ public final class EffectRunner {
           .transport()
           .send(
               host(plan.host()),
-              new HostMessage.ServicePlan(epoch, plan.number(), plan.arriving(), plan.ready()));
+              new HostMessage.ServicePlan(
+                  epoch, plan.number(), plan.arriving(), plan.obsolete(), plan.ready()));
     } else if (effect instanceof Effect.RefuseHost refuse) {
       context.getLog().error("{}", refuse.refusal());
       host(refuse.host()).tell(new HostMessage.Refused(epoch, refuse.refusal()));

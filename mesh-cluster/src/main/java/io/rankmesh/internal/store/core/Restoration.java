@@ -43,6 +43,7 @@ public final class Restoration {
         world.group(),
         world.deaths(),
         world.failures(),
+        world.absences(),
         world.evictionAt(),
         world.ending());
   }

@@ -87,6 +87,7 @@ record WorldRecords(MeshState state) {
         world.group(),
         world.budget().toRecord(),
         world.failures().ended(),
+        world.absences().all(),
         world.evictionAt(),
         ending);
   }
@@ -136,6 +137,7 @@ record WorldRecords(MeshState state) {
     world.group(record.group());
     record.deaths().forEach(world.budget()::spend);
     world.failures().load(record.failures());
+    world.absences().load(record.absences());
     if (record.status().isUp()) {
       world.failures().recovered(now);
     }

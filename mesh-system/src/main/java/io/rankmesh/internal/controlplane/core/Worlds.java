@@ -314,6 +314,9 @@ public final class Worlds {
     if (deadline instanceof Deadline.Stalled) {
       changes.stalled(world);
       state.wake(world);
+    } else if (deadline instanceof Deadline.Return timeout) {
+      world.absences().end(timeout.absence());
+      state.wake(world);
     } else if (deadline instanceof Deadline.Rejoin) {
       takeover.giveUp(world);
     } else {

@@ -21,6 +21,7 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -51,6 +53,8 @@ final class ServiceHosts {
   private final Map<String, Map<WorldId, ServiceReport>> reported = new HashMap<>();
   private final Map<ProcId, String> blocked = new HashMap<>();
   private final Set<List<?>> provenHosts = new HashSet<>();
+  private final Map<String, Set<Integer>> disks = new HashMap<>();
+  private final Map<Effect.Deadline, Duration> returnDeadlines = new HashMap<>();
   private boolean isPostponed;
 
   Predicate<String> hasReplicas = node -> false;
@@ -77,6 +81,19 @@ final class ServiceHosts {
 
   /** Whether the delay of a rebalance passes whenever nothing else happens. */
   boolean doesTimePass = true;
+
+  Duration returnTimeout = Duration.ZERO;
+
+  /** Whether the hosts keep the shards that they have loaded, and report them. */
+  boolean hasDisks;
+
+  /**
+   * Returns the name of a node's disk. Two nodes have the same if one returns with a new address.
+   */
+  Function<String, String> diskOf = node -> node;
+
+  /** How many loads have begun on a host that did not have the files. */
+  int coldLoads;
 
   int starts;
 
@@ -113,16 +130,42 @@ final class ServiceHosts {
         });
   }
 
-  /** Also checks that the ranks of a host fit into its capacity. */
+  /** Also stores the loaded shards, and checks that the ranks of a host fit into its capacity. */
   private void countLoads(String node, Map<WorldId, ServiceReport> before) {
     long used = 0;
     for (WorldId id : declared.get(node).keySet()) {
       ServiceReport report = reported.get(node).get(id);
       Set<Integer> old = before.containsKey(id) ? before.get(id).loads().held() : Set.of();
-      loads += (int) report.loads().held().stream().filter(rank -> !old.contains(rank)).count();
+      for (int rank : report.loads().held()) {
+        if (!old.contains(rank)) {
+          loads++;
+          coldLoads += report.localShards().contains(report.layout().shardOf(rank)) ? 0 : 1;
+        }
+      }
+      if (hasDisks) {
+        Stream.concat(report.serving().stream(), report.prepared().stream())
+            .forEach(rank -> files(node).add(report.layout().shardOf(rank)));
+      }
       used += report.loads().held().size() * report.rankBytes();
     }
     assertThat(used).as("the memory of %s", node).isLessThanOrEqualTo(capacity.applyAsLong(node));
+  }
+
+  /** Returns the shards on a node's disk, which a test may change. */
+  Set<Integer> files(String node) {
+    return disks.computeIfAbsent(diskOf.apply(node), first -> new TreeSet<>());
+  }
+
+  /** Returns the times after which the waits for nodes end, as their deadlines were started. */
+  Collection<Duration> returnDeadlines() {
+    return returnDeadlines.values();
+  }
+
+  void returnTimeoutExpires() {
+    for (Effect.Deadline deadline : List.copyOf(returnDeadlines.keySet())) {
+      scene.effectsOf(core -> core.deadlineExpired(deadline, scene.now));
+    }
+    obey();
   }
 
   /** Lets the delay of a rebalance pass. */
@@ -179,6 +222,14 @@ final class ServiceHosts {
     obey();
   }
 
+  /** Reports the hosts and their procs to a control plane that has just taken over. */
+  void rejoin() {
+    declared.forEach(this::declare);
+    running.forEach(
+        (proc, node) -> scene.join(Given.request(proc, scene.incarnationOf(proc), node)));
+    obey();
+  }
+
   /** Lets the silent hosts receive their plans again. */
   void endSilence() {
     isSilent = node -> false;
@@ -227,12 +278,18 @@ final class ServiceHosts {
       if (!isSilent.test(plan.host().node())) {
         plans.put(plan.host().node(), plan);
         followed.put(plan.host().node(), new PlanId(scene.epoch(), plan.number()));
+        plan.obsolete().values().forEach(files(plan.host().node())::removeAll);
       }
     } else if (request instanceof Effect.StartDeadline timer
         && timer.deadline() instanceof Effect.Deadline.Planning) {
       scene.effectsOf(core -> core.deadlineExpired(timer.deadline(), scene.now));
     } else if (request instanceof Effect.StartDeadline timer) {
       isPostponed |= timer.deadline() instanceof Effect.Deadline.Rebalance;
+      if (timer.deadline() instanceof Effect.Deadline.Return) {
+        returnDeadlines.put(timer.deadline(), timer.after());
+      }
+    } else if (request instanceof Effect.CancelDeadline timer) {
+      returnDeadlines.remove(timer.deadline());
     } else if (request instanceof Effect.TerminateProcs stop) {
       stop.procs().stream().forEach(this::stop);
     } else if (request instanceof Effect.SpawnProcs spawn) {
@@ -312,6 +369,8 @@ final class ServiceHosts {
         layout,
         Optional.of(Duration.ofMinutes(1)).filter(any -> hasPreparation),
         rankBytes.applyAsLong(node, id),
+        returnTimeout,
+        Set.copyOf(files(node)),
         followed.getOrDefault(node, PlanId.NONE),
         isReady(node, id),
         new ServiceReport.Loads(held, queued, overdue, provenHosts.contains(List.of(node, id))),

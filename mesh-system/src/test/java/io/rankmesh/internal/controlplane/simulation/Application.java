@@ -4,8 +4,11 @@ import io.rankmesh.internal.protocol.HostResources;
 import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The services that all hosts declare, if any, and what goes wrong when their ranks load. */
 final class Application {
@@ -35,7 +38,20 @@ final class Application {
   /** How many loads have begun. */
   int loads;
 
+  /** How many loads have begun on a host that did not have the files. */
+  int coldLoads;
+
+  /** Whether the services with a preparation keep their shards on the disks of the machines. */
+  boolean hasDisks;
+
+  /** How long replicas wait for their node. */
+  long returnTimeout;
+
   private final Mesh mesh;
+  private final Map<String, Machine> machines = new HashMap<>();
+
+  /** What outlasts the restart of a node. */
+  record Machine(HostResources resources, Map<WorldId, Set<Integer>> disk) {}
 
   record Service(WorldId id, ServiceLayout layout, boolean hasPreparation, long rankBytes) {}
 
@@ -43,7 +59,15 @@ final class Application {
     this.mesh = mesh;
   }
 
-  HostResources resourcesOfNewHost() {
+  /** Returns the machine of a node that starts. It is sometimes replaced by an empty one. */
+  Machine machineAt(String place) {
+    if (!hasDisks || (mesh.clock.now() < healsAt && mesh.clock.chance(0.15))) {
+      machines.remove(place);
+    }
+    return machines.computeIfAbsent(place, first -> new Machine(newResources(), new HashMap<>()));
+  }
+
+  private HostResources newResources() {
     if (services.isEmpty()) {
       return HostResources.NONE;
     }

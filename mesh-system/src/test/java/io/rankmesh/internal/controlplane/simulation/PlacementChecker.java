@@ -3,6 +3,7 @@ package io.rankmesh.internal.controlplane.simulation;
 import io.rankmesh.admin.WaitReason;
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.controlplane.core.state.LastPlan;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +31,7 @@ final class PlacementChecker {
   /** The host that each rank had, or had reserved, at the last step. */
   private Map<ProcId, HostNode> assigned = Map.of();
 
+  private final Map<WorldId, LastPlan> plans = new HashMap<>();
   private Optional<Plane> lastPlane = Optional.empty();
 
   PlacementChecker(Mesh mesh) {
@@ -61,8 +64,40 @@ final class PlacementChecker {
             }
           });
     }
+    state.services().forEach(this::checkPlan);
     assigned = now;
     lastPlane = Optional.of(plane).filter(Plane::hasTakenOver);
+  }
+
+  /** Checks a plan that has just been made for the replicas that wait, and the files to delete. */
+  private void checkPlan(WorldState world) {
+    LastPlan plan = world.lastPlan();
+    if (plans.put(world.id(), plan) == plan) {
+      return;
+    }
+    IntPredicate serves =
+        rank -> world.ranks().get(rank).filter(world.members()::isServing).isPresent();
+    for (int rank = 0; rank < world.shape().size(); rank++) {
+      if (plan.whyUnplaced(rank).equals(Optional.of(WaitReason.NODE_ABSENT))) {
+        mesh.seen.add("replica waits for its node");
+        check(
+            world.layout().otherReplicas(rank).anyMatch(serves),
+            "%s waits for its node, although its shard is down",
+            world.id().proc(rank));
+      }
+    }
+    plan.obsolete()
+        .forEach(
+            (host, shards) ->
+                check(
+                    shards.stream()
+                        .flatMapToInt(world.layout()::ranksOf)
+                        .allMatch(
+                            rank -> serves.test(rank) && !ranksOn(world, host).contains(rank)),
+                    "%s is to delete %s of %s, which don't all serve elsewhere",
+                    host,
+                    shards,
+                    world.id()));
   }
 
   private void checkAssignment(MeshState state, WorldState world, ProcSlot slot, HostNode host) {
@@ -86,7 +121,7 @@ final class PlacementChecker {
 
   /**
    * Returns whether a host could take a rank right now, by what a control plane knows. While ranks
-   * are leaving a host, its free room may be kept for a larger rank that waits for theirs too.
+   * leave a host or wait to, its free room may be kept for a larger rank that waits for theirs too.
    */
   boolean couldTake(MeshState state, WorldState world, HostNode host, int rank) {
     return state.hosts().isUsable(host, world)
@@ -99,7 +134,7 @@ final class PlacementChecker {
             || state.services().stream().noneMatch(any -> isAnyRankLeaving(any, host)));
   }
 
-  /** Returns the memory of the stuck members of stopped services. */
+  /** Returns the memory of the members of stopped services that have not ended yet. */
   private long leftoverBytes(MeshState state, HostNode host) {
     return state.hosts().declarations().entrySet().stream()
         .filter(service -> state.converging(service.getKey()).isEmpty())
@@ -118,7 +153,12 @@ final class PlacementChecker {
 
   private static boolean isAnyRankLeaving(WorldState world, HostNode host) {
     return world.hosts().processesOn(host).stream()
-        .anyMatch(slot -> !slot.state().isActive() || world.goal().isMoving(slot.rank()));
+        .anyMatch(
+            slot ->
+                !slot.state().isActive()
+                    || world.goal().isMoving(slot.rank())
+                    || world.lastPlan().delayedMoves().stream()
+                        .anyMatch(move -> move.ranks().contains(slot.rank())));
   }
 
   /** Returns the ranks that run on a host, stop there, or are moving there. */

@@ -29,6 +29,9 @@ final class ServiceChecker {
   /** Since when each problem has existed without a disturbance. */
   private final Map<String, Long> problems = new HashMap<>();
 
+  /** Since when each control plane has had each absence. */
+  private final Map<List<?>, Long> absences = new HashMap<>();
+
   ServiceChecker(Mesh mesh) {
     this.mesh = mesh;
   }
@@ -63,8 +66,28 @@ final class ServiceChecker {
   }
 
   private Stream<String> problems(Plane plane) {
-    return Stream.of(staleLeaves(plane), unexplainedWaits(plane), leakedValues(plane))
+    return Stream.of(
+            staleLeaves(plane),
+            unexplainedWaits(plane),
+            leakedValues(plane),
+            overdueAbsences(plane))
         .flatMap(some -> some);
+  }
+
+  /**
+   * Finds the replicas that have waited for longer than the return timeout, under one control
+   * plane.
+   */
+  private Stream<String> overdueAbsences(Plane plane) {
+    return plane.state().services().stream()
+        .flatMap(world -> world.absences().all().stream())
+        .filter(
+            absence ->
+                mesh.clock.now()
+                        - absences.computeIfAbsent(
+                            List.of(plane, absence.number()), first -> mesh.clock.now())
+                    > mesh.application.returnTimeout)
+        .map(absence -> "ranks " + absence.ranks() + " wait beyond the return timeout");
   }
 
   private Stream<String> staleLeaves(Plane plane) {

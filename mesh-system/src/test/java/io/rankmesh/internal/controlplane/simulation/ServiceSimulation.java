@@ -1,6 +1,7 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.ServiceStatus;
+import io.rankmesh.admin.ShardHealth;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.protocol.ServiceLayout;
@@ -14,19 +15,26 @@ import java.util.Set;
 
 /**
  * One random history of services: nodes join, leave and are updated, while loads fail and faults
- * occur. Even seeds have an embedded mesh, and odd ones a standalone mesh. {@link ProcessChecker},
- * {@link SwitchChecker}, {@link PlacementChecker} and {@link ServiceChecker} check each step. At
- * the end, all ranks that have a place must serve, on hosts that are ready.
+ * occur. Even seeds have an embedded mesh, and odd ones a standalone mesh. In every third, the
+ * nodes keep their shards on disks. {@link ProcessChecker}, {@link SwitchChecker}, {@link
+ * PlacementChecker} and {@link ServiceChecker} check each step. At the end, all ranks that have a
+ * place must serve, on hosts that are ready.
  */
 final class ServiceSimulation implements Seeds.History {
   /** Longer than any timeout or backoff. */
   private static final long QUIET = 80_000;
+
+  /** A return timeout within which a node has restarted. */
+  private static final long LONG_WAIT = 70_000;
 
   private static final long SETTLING_MOST = 900_000;
 
   private static final List<String> SHAPES =
       List.of(
           "part=1", "part=3", "part=7", "host=3,slot=2", "shard=3,replica=2", "replica=3,shard=2");
+
+  private static final List<String> REPLICATED_SHAPES =
+      List.of("shard=3,replica=2", "replica=3,shard=2", "shard=5,replica=2");
 
   private final Mesh mesh;
   private final VirtualClock clock;
@@ -47,12 +55,13 @@ final class ServiceSimulation implements Seeds.History {
     this.faults = new Faults(mesh);
     this.operator = new Operator(mesh);
     this.subscriber = new EventChecker(mesh, Times.RENEWAL);
+    boolean hasDisks = seed % 3 == 0;
     boolean hasSizes = clock.chance(0.6);
     application.capacities =
         clock.any(List.of(List.of(3L), List.of(5L), List.of(2L, 4L, 12L), List.of(10L)));
     application.zones = clock.any(List.of(0, 2, 3));
     for (String name : List.of("a", "b", "c").subList(0, (int) clock.between(1, 3))) {
-      String shape = clock.any(SHAPES);
+      String shape = clock.any(hasDisks && clock.chance(0.7) ? REPLICATED_SHAPES : SHAPES);
       ServiceLayout layout =
           new ServiceLayout(Shape.parse(shape), Optional.of("replica").filter(shape::contains));
       application.services.add(
@@ -64,6 +73,10 @@ final class ServiceSimulation implements Seeds.History {
     application.stickiness = clock.any(List.of(0.0, 0.0, 0.1));
     application.brokenVersion = clock.chance(0.4) ? 2 : -1;
     application.corruptRank = clock.chance(0.15) ? 1 : -1;
+    if (hasDisks) {
+      application.hasDisks = true;
+      application.returnTimeout = clock.any(List.of(0L, 5_000L, LONG_WAIT, LONG_WAIT));
+    }
     if (clock.chance(0.3)) {
       mesh.network.cutsLose();
     }
@@ -98,6 +111,36 @@ final class ServiceSimulation implements Seeds.History {
     checkFinalState();
     if (application.services.size() == 1 && clock.chance(0.5)) {
       countLoadsOfAJoin();
+    }
+    if (application.returnTimeout == LONG_WAIT) {
+      countLoadsOfARestart();
+    }
+  }
+
+  /**
+   * Restarts a host of the quiet mesh, if all shards can wait for it. It has ranks of each service,
+   * so that a new version needs no trial.
+   */
+  private void countLoadsOfARestart() {
+    boolean canAllWait =
+        application.services.stream()
+                .allMatch(it -> it.hasPreparation() && it.layout().replicas().isPresent())
+            && mesh.singleton.current().orElseThrow().snapshot().stream()
+                .allMatch(world -> world.status() instanceof WorldStatus.Live);
+    List<SimulatedHost> busy =
+        hosts().stream()
+            .filter(
+                host ->
+                    host.services.report().values().stream()
+                        .noneMatch(it -> it.serving().isEmpty()))
+            .toList();
+    if (canAllWait && !busy.isEmpty()) {
+      application.coldLoads = 0;
+      leave(clock.any(busy));
+      settle();
+      checkFinalState();
+      check(application.coldLoads == 0, "a restart has cost %s cold loads", application.coldLoads);
+      mesh.seen.add("cold loads counted");
     }
   }
 
@@ -247,9 +290,22 @@ final class ServiceSimulation implements Seeds.History {
             host,
             world.world());
         check(host.services.unused().isEmpty(), "%s keeps %s", host, host.services.unused());
+        check(
+            host.services.report().get(world.world()).localShards().stream()
+                .noneMatch(
+                    shard ->
+                        isCompleteWithout(host, world.service().orElseThrow().shards().get(shard))),
+            "%s keeps needless files of %s",
+            host,
+            world.world());
       }
       mesh.checker.placement.checkFinalState(world, hosts());
     }
+  }
+
+  private static boolean isCompleteWithout(SimulatedHost host, ServiceStatus.Shard shard) {
+    return shard.health() == ShardHealth.COMPLETE
+        && shard.replicas().stream().noneMatch(it -> it.node().equals(Optional.of(host.id.node())));
   }
 
   private void checkStatus(WorldSnapshot world) {

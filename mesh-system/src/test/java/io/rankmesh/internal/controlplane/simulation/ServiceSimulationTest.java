@@ -53,7 +53,8 @@ class ServiceSimulationTest {
         3110,
         116_000_872,
         116_102_367,
-        116_102_545
+        116_102_545,
+        116_106_496
       })
   void aSeedThatHasOnceFailedPasses(long seed) {
     Seeds.run(LongStream.of(seed), ServiceSimulation::new);
@@ -73,7 +74,12 @@ class ServiceSimulationTest {
         .contains("service stopped", "write waits for a member", "KEEP_MAJORITY downs all")
         .contains("KEEP_MAJORITY keeps a side", "KEEP_OLDEST keeps a side")
         .contains("LEASE_MAJORITY keeps a side", "load overdue", "replica evicted")
-        .contains("loads counted", "ends COMPLETE", "ends UNDER_REPLICATED", "ends DOWN");
+        .contains("loads counted", "ends COMPLETE", "ends UNDER_REPLICATED", "ends DOWN")
+        .contains(
+            "replica suspended",
+            "replica waits for its node",
+            "files deleted",
+            "cold loads counted");
   }
 
   @Test

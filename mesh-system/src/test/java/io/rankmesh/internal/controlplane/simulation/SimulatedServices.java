@@ -35,6 +35,7 @@ final class SimulatedServices {
   final int version;
   final HostResources resources;
   private final Mesh mesh;
+  private final Application.Machine machine;
   private final SimulatedHost host;
   private final Map<WorldId, Service> services = new TreeMap<>();
   private Phase phase = Phase.UP;
@@ -74,7 +75,8 @@ final class SimulatedServices {
     this.mesh = mesh;
     this.host = host;
     this.version = mesh.application.version;
-    this.resources = mesh.application.resourcesOfNewHost();
+    this.machine = mesh.application.machineAt(host.node.place);
+    this.resources = machine.resources();
     mesh.application.services.forEach(spec -> services.put(spec.id(), new Service(spec)));
   }
 
@@ -222,6 +224,7 @@ final class SimulatedServices {
     final Map<Integer, Load> ahead = new TreeMap<>();
     final Map<Integer, Load> members = new TreeMap<>();
     final Set<Integer> failed = new TreeSet<>();
+    final Set<Integer> files;
     long retryAt;
     boolean hasCausedOutage;
     boolean isReady;
@@ -229,6 +232,7 @@ final class SimulatedServices {
 
     Service(Application.Service spec) {
       this.spec = spec;
+      this.files = machine.disk().computeIfAbsent(spec.id(), first -> new TreeSet<>());
     }
 
     void follow(Effect.PlanServices plan, long sentAt) {
@@ -248,6 +252,12 @@ final class SimulatedServices {
           .filter(rank -> !ahead.containsKey(rank) && !members.containsKey(rank))
           .filter(rank -> !failed.contains(rank) || !isBackingOff())
           .forEach(this::prepare);
+      for (int shard : plan.obsolete().getOrDefault(spec.id(), Set.of())) {
+        if (spec.layout().ranksOf(shard).noneMatch(ranksWhere(any -> true)::contains)
+            && files.remove(shard)) {
+          changed("files deleted");
+        }
+      }
       if (!isReady && plan.ready().contains(spec.id())) {
         isReady = true;
         changed("ready");
@@ -303,6 +313,7 @@ final class SimulatedServices {
         load.state = State.LOADING;
         load.hasBegun = true;
         load.isPreparing = spec.hasPreparation();
+        mesh.application.coldLoads += files.contains(spec.layout().shardOf(rank)) ? 0 : 1;
         host.node.later(mesh.application.millisToLoad(), () -> loaded(rank, load));
         host.node.later(LEAVE_TIMEOUT, () -> markOverdue(rank, load));
         reportSoon();
@@ -319,6 +330,11 @@ final class SimulatedServices {
     private void loaded(int rank, Load load) {
       load.isPreparing = false;
       load.isOverdue = false;
+      if (mesh.application.hasDisks
+          && spec.hasPreparation()
+          && files.add(spec.layout().shardOf(rank))) {
+        reportSoon(); // even a load that was cancelled leaves files
+      }
       if (ahead.get(rank) != load) {
         tryToServe(rank, load); // a member may be waiting for it by now
       } else if (mesh.application.fails(version, rank) && mesh.clock.chance(0.7)) {
@@ -402,6 +418,9 @@ final class SimulatedServices {
           spec.layout(),
           Optional.of(Duration.ofMillis(LEAVE_TIMEOUT)).filter(any -> spec.hasPreparation()),
           spec.rankBytes(),
+          Duration.ofMillis(
+              spec.layout().replicas().isPresent() ? mesh.application.returnTimeout : 0),
+          new TreeSet<>(files),
           followed,
           isReady,
           new ServiceReport.Loads(

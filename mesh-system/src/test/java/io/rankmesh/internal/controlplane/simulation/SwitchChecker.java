@@ -108,7 +108,9 @@ final class SwitchChecker {
           && stopped.add(proc)
           && couldKeepServing(plane, proc)) {
         WorldState world = plane.state().world(proc.id().world()).orElseThrow();
-        if (!restarted.contains(proc.start) && !isEviction(plane, world, proc)) {
+        if (!restarted.contains(proc.start)
+            && !isSuspension(world, proc)
+            && !isEviction(plane, world, proc)) {
           checkTarget(plane, world, proc);
         }
         checkReplicas(world, proc);
@@ -116,7 +118,23 @@ final class SwitchChecker {
     }
   }
 
-  /** A replica may stop without a new host only while another shard waits for room. */
+  /** A replica may stop without a new host if it is going to wait for its node. */
+  private boolean isSuspension(WorldState world, SimulatedProc proc) {
+    boolean isSuspension =
+        !world.goal().isMoving(proc.rank())
+            && proc.host.services.isLeaving()
+            && !proc.host.services.report().get(world.id()).returnTimeout().isZero();
+    if (isSuspension) {
+      mesh.seen.add("replica suspended");
+      check(
+          hasServingReplica(world, proc),
+          "%s is suspended, although no other replica serves",
+          proc);
+    }
+    return isSuspension;
+  }
+
+  /** So may a replica whose room another shard waits for. */
   private boolean isEviction(Plane plane, WorldState world, SimulatedProc proc) {
     boolean isEviction =
         !world.goal().isMoving(proc.rank())

@@ -28,11 +28,12 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li>Cancel the moves that the {@link Rules} no longer allow.
- *   <li>Place the ranks that have no host, or whose host is leaving. Every shard gets a first
- *       replica before any gets a second.
+ *   <li>Place the ranks that have no host, or whose host is leaving, unless they wait for its
+ *       {@linkplain Returns return}. Every shard gets a first replica before any gets a second.
  *   <li>Move the ranks that fail or hang on their hosts.
  *   <li>Test new hosts, with {@link Trials}.
- *   <li>Spread the ranks that have not begun to load, which costs nothing.
+ *   <li>Spread the ranks that have not begun to load, which costs nothing, and take those that load
+ *       to emptier hosts that have their files.
  *   <li>When the cluster is calm, spread those that serve too.
  * </ol>
  *
@@ -82,6 +83,10 @@ public final class Allocator {
     List<ServiceRank> ranks =
         services.stream().flatMap(service -> service.ranks().stream()).toList();
     ranks.forEach(rank -> rank.target().ifPresent(target -> reviewMove(rank, target)));
+    ranks.stream()
+        .filter(rank -> rank.isOnLeavingHost() && rank.isPlannedOn(rank.host()))
+        .forEach(rank -> rank.decide(Decision.NONE));
+    services.forEach(Returns::plan);
     placeHomeless(ranks);
     ranks.forEach(Allocator::rescue);
     services.forEach(Trials::plan);
@@ -116,9 +121,6 @@ public final class Allocator {
 
   /** Places the ranks that need a host, in one pass for each number of replicas of their shards. */
   private void placeHomeless(List<ServiceRank> ranks) {
-    ranks.stream()
-        .filter(rank -> rank.isOnLeavingHost() && rank.isPlannedOn(rank.host()))
-        .forEach(rank -> rank.decide(Decision.NONE));
     RoomSearch search = new RoomSearch(cluster);
     List<ServiceRank> homeless = byPriority(ranks);
     for (int replicas = 0; !homeless.isEmpty(); replicas++) {
@@ -142,7 +144,7 @@ public final class Allocator {
   private static List<ServiceRank> byPriority(List<ServiceRank> ranks) {
     Map<Service, Long> sizes = new HashMap<>();
     return ranks.stream()
-        .filter(rank -> !rank.isPlaced())
+        .filter(rank -> !rank.isPlaced() && !rank.awaitsNode())
         .sorted(
             Comparator.comparing((ServiceRank rank) -> !rank.host().isUsable())
                 .thenComparing(Allocator::replacesNoMember)
@@ -200,7 +202,14 @@ public final class Allocator {
 
   private static void spreadLoads(Service service) {
     ZoneSwaps.plan(service);
+    WarmMoves.plan(
+        service, rank -> movesForFree(rank) || isLoading(rank), host -> !host.isDoubtful());
     Balancer.run(service, Allocator::movesForFree, host -> !host.isDoubtful());
+  }
+
+  /** The load of a host that is not ready may be its trial, which must not be taken from it. */
+  private static boolean isLoading(ServiceRank rank) {
+    return rank.state() == ServiceRank.State.LOADING && rank.isAtRest() && rank.host().isReady();
   }
 
   private static boolean movesForFree(ServiceRank rank) {
@@ -209,18 +218,19 @@ public final class Allocator {
   }
 
   /**
-   * Spreads the ranks that serve, unless an operator is moving some. A host keeps its ranks until
-   * it is ready, or its trial would never end. In an update, it gets none before then either.
+   * Spreads the ranks that serve, unless an operator is moving some, or a node may return. A host
+   * keeps its ranks until it is ready, or its trial would never end. In an update, it gets none
+   * before then either.
    */
   private Set<ServiceRank> rebalance(Service service) {
-    if (service.ranks().stream()
-        .anyMatch(rank -> rank.isRequested() && rank.target().isPresent())) {
+    if (service.expectsReturn()
+        || service.ranks().stream()
+            .anyMatch(rank -> rank.isRequested() && rank.target().isPresent())) {
       return Set.of();
     }
     return Balancer.run(
         service,
-        rank ->
-            movesForFree(rank) || (rank.isServing() && rank.isAtRest() && rank.host().isReady()),
+        rank -> movesForFree(rank) || (rank.servesAtRest() && rank.host().isReady()),
         host -> !host.hasOverdueLoads() && (host.isReady() || !cluster.hasMixedVersions()));
   }
 
@@ -240,14 +250,18 @@ public final class Allocator {
             new TreeMap<>(),
             new TreeMap<>(),
             new TreeSet<>(),
+            new TreeSet<>(),
             new TreeMap<>(),
             new HashSet<>(),
-            new LinkedHashMap<>());
+            new LinkedHashMap<>(),
+            Cleanup.of(service));
     for (ServiceRank rank : service.ranks()) {
       int number = rank.number();
       Decision decision = rank.decision();
       Optional.ofNullable(cancelled.get(rank)).ifPresent(why -> plan.cancelled().put(number, why));
-      if (decision.obstacle().isPresent()) {
+      if (rank.awaitsNode() && rank.hasMember()) {
+        plan.suspended().add(number);
+      } else if (decision.obstacle().isPresent()) {
         plan.obstacles().put(number, decision.obstacle().get());
       } else if (decision.isEvicted()) {
         plan.evicted().add(number);

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 /**
  * Improves the placement of one service. It first takes the replicas of a shard to different zones,
  * and then evens out the numbers of ranks on the hosts: those of the service, and then the totals
- * of all services.
+ * of all services. {@link WarmMoves} go before those that load from scratch.
  *
  * <p>Each step lowers one of these measures, and raises none of the earlier ones. So balancing
  * ends, and finds nothing to do in its own result.
@@ -46,6 +46,7 @@ final class Balancer {
       Service service, Predicate<ServiceRank> isMovable, Predicate<Host> mayReceive) {
     Balancer balancer = new Balancer(service, isMovable, mayReceive);
     if (service.ranks().stream().anyMatch(isMovable)) {
+      balancer.moved.addAll(WarmMoves.plan(service, isMovable, mayReceive));
       balancer.separateZones(mayReceive);
       balancer.evenOut();
     }
@@ -140,8 +141,10 @@ final class Balancer {
     return Optional.empty();
   }
 
-  private static boolean mayMove(ServiceRank rank, Host from, Host to) {
-    return Preferences.replicasInZone(rank, to) <= Preferences.replicasInZone(rank, from)
+  /** A rank that does not serve yet stays with its files, from which it loads much sooner. */
+  static boolean mayMove(ServiceRank rank, Host from, Host to) {
+    return (rank.isServing() || to.hasFilesOf(rank) || !from.hasFilesOf(rank))
+        && Preferences.replicasInZone(rank, to) <= Preferences.replicasInZone(rank, from)
         && !mayBeInVain(rank, from, to)
         && Rules.check(rank, to).isYes();
   }

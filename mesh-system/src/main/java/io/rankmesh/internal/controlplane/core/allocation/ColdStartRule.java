@@ -1,10 +1,12 @@
 package io.rankmesh.internal.controlplane.core.allocation;
 
 import io.rankmesh.admin.WaitReason;
+import java.util.Set;
 
 /**
  * While the nodes of a new cluster are still arriving, each shard starts with one replica. Further
- * ones would fill the first nodes, and then have to load again on the later ones.
+ * ones would fill the first nodes, and then have to load again on the later ones. If the nodes
+ * bring files from an earlier run, a shard starts where its files are, or waits for them.
  */
 final class ColdStartRule implements Rule {
   private static final Ruling NODE_JOINED = new Ruling.Wait(WaitReason.NODE_JOINED);
@@ -13,6 +15,11 @@ final class ColdStartRule implements Rule {
   public Ruling check(ServiceRank rank, Host host) {
     Cluster cluster = host.service().cluster();
     boolean isEarly = rank.isNew() && cluster.isJoining() && !cluster.hasMixedVersions();
-    return isEarly && rank.placedReplicas() > 0 ? NODE_JOINED : Ruling.YES;
+    if (!isEarly || host.hasFilesOf(rank)) {
+      return Ruling.YES;
+    }
+    Set<Integer> stored = host.service().storedShards();
+    boolean mayFilesArrive = !stored.isEmpty() && !stored.contains(rank.shard());
+    return rank.placedReplicas() > 0 || mayFilesArrive ? NODE_JOINED : Ruling.YES;
   }
 }

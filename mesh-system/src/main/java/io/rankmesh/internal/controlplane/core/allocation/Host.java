@@ -136,6 +136,10 @@ final class Host {
     return rank.runsOn(this) || report.loads().held().contains(rank.number());
   }
 
+  boolean hasFilesOf(ServiceRank rank) {
+    return !report.localShards().isEmpty() && report.localShards().contains(rank.shard());
+  }
+
   void add(ServiceRank rank) {
     ranks.add(rank);
     room.count(1, rankBytes(), holds(rank) ? 0 : rankBytes());

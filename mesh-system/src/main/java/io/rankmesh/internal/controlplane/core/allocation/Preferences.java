@@ -21,6 +21,7 @@ final class Preferences {
           Preferences::replicasInZone,
           Preferences::isUnproven,
           Preferences::exceedsItsShare,
+          (rank, host) -> cost(!host.hasFilesOf(rank)),
           Preferences::isOutgoingVersion,
           (rank, host) -> host.load(),
           (rank, host) -> host.room().load());
@@ -46,16 +47,17 @@ final class Preferences {
 
   /**
    * The loads of a new host may hang. So a shard that is down goes to a host that has finished a
-   * load, and other urgent ranks at least avoid a host that has begun some and finished none.
+   * load, and other urgent ranks at least avoid a host that has begun some and finished none. A
+   * host with the shard's files is worth that risk.
    */
   private static int isUnproven(ServiceRank rank, Host host) {
-    if (host.isProven() || !rank.isDisplaced()) {
+    if (host.isProven() || !rank.isDisplaced() || host.hasFilesOf(rank)) {
       return 0;
     }
     return cost(host.hadRanks() || rank.isShardLost());
   }
 
-  /** Keeps the next preference from piling all ranks onto a single new node. */
+  /** Keeps the next two preferences from piling all ranks onto a single node. */
   private static int exceedsItsShare(ServiceRank rank, Host host) {
     return cost(host.load() > host.service().share());
   }

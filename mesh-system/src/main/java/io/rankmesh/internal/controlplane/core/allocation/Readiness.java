@@ -80,6 +80,8 @@ final class Readiness {
   private Optional<WaitReason> whyIdle(Host host) {
     if (!host.report().serving().isEmpty()) {
       return Optional.empty();
+    } else if (host.service().mayLoseNode()) {
+      return Optional.of(WaitReason.HOST_UNREACHABLE);
     } else if (cluster.hasMixedVersions()) {
       return Optional.of(WaitReason.RELEASE_ON_TRIAL).filter(any -> Trials.isVersionOnTrial(host));
     }

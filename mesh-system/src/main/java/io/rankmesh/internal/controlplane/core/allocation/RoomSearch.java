@@ -226,9 +226,7 @@ final class RoomSearch {
 
   private boolean evict(ServiceRank rank) {
     boolean isCovered =
-        !rank.isServing()
-            || rank.otherReplicas().stream()
-                .anyMatch(other -> other.isServing() && other.isAtRest());
+        !rank.isServing() || rank.otherReplicas().stream().anyMatch(ServiceRank::servesAtRest);
     if (isSurplus(rank) && isCovered && rank.hasMember() && rank.host().isUsable()) {
       decide(rank, Decision.EVICTED);
       return true;

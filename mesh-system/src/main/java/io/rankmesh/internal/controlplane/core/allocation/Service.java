@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane.core.allocation;
 
+import io.rankmesh.internal.controlplane.core.allocation.Snapshot.Availability;
 import io.rankmesh.internal.controlplane.core.allocation.Snapshot.NodeInfo;
 import io.rankmesh.internal.controlplane.core.allocation.Snapshot.RankInfo;
 import io.rankmesh.internal.controlplane.core.allocation.Snapshot.ServiceInfo;
@@ -9,10 +10,13 @@ import io.rankmesh.internal.protocol.ServiceReport;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The hosts and ranks of one service. */
 final class Service {
@@ -21,6 +25,8 @@ final class Service {
   private final List<Host> hosts = new ArrayList<>();
   private final List<ServiceRank> ranks = new ArrayList<>();
   private final int share;
+  private final Set<Integer> storedShards = new HashSet<>();
+  private final boolean mayLoseNode;
 
   /**
    * @param rooms returns the room of a node
@@ -46,6 +52,13 @@ final class Service {
     }
     ranks.forEach(ServiceRank::findReplicas);
     hosts.forEach(Host::assess);
+    hosts.forEach(host -> storedShards.addAll(host.report().localShards()));
+    this.mayLoseNode =
+        hosts.stream().anyMatch(host -> !host.report().returnTimeout().isZero())
+            && ranks.stream()
+                .anyMatch(
+                    rank ->
+                        rank.hasMember() && rank.host().availability() == Availability.UNREACHABLE);
   }
 
   private Host unknownHost() {
@@ -76,6 +89,35 @@ final class Service {
   /** Returns all ranks, by their numbers. */
   List<ServiceRank> ranks() {
     return ranks;
+  }
+
+  Stream<ServiceRank> replicasOf(int shard) {
+    return layout().ranksOf(shard).mapToObj(ranks::get);
+  }
+
+  /** Returns the shards whose files are on any host. */
+  Set<Integer> storedShards() {
+    return storedShards;
+  }
+
+  /** Returns the ranks of each node that may return, the oldest absence first. */
+  List<List<ServiceRank>> absences() {
+    return info.absences().stream()
+        .map(absence -> absence.stream().mapToObj(ranks::get).toList())
+        .toList();
+  }
+
+  /**
+   * Returns whether an absence will begin if an unreachable host is removed. A new host may be that
+   * node after its restart, so it is kept free until then.
+   */
+  boolean mayLoseNode() {
+    return mayLoseNode;
+  }
+
+  /** Returns whether ranks wait for a node to return, or may soon do so. */
+  boolean expectsReturn() {
+    return mayLoseNode || !info.absences().isEmpty();
   }
 
   /** Returns the most ranks that a host has if they are spread evenly over the usable ones. */

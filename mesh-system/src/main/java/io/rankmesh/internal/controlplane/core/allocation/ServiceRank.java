@@ -2,6 +2,7 @@ package io.rankmesh.internal.controlplane.core.allocation;
 
 import static java.util.Objects.requireNonNull;
 
+import io.rankmesh.admin.WaitReason;
 import io.rankmesh.internal.controlplane.core.allocation.Snapshot.Availability;
 import io.rankmesh.internal.controlplane.core.allocation.Snapshot.Phase;
 import io.rankmesh.internal.controlplane.core.allocation.Snapshot.RankInfo;
@@ -46,6 +47,7 @@ final class ServiceRank {
   record Decision(@Nullable Host host, Optional<Ruling.Objection> obstacle, boolean isEvicted) {
     static final Decision NONE = new Decision(null, Optional.empty(), false);
     static final Decision EVICTED = new Decision(null, Optional.empty(), true);
+    static final Decision AWAITS_NODE = NONE.after(new Ruling.No(WaitReason.NODE_ABSENT));
 
     static Decision on(Host host) {
       return new Decision(host, Optional.empty(), false);
@@ -213,6 +215,10 @@ final class ServiceRank {
     return decision.host != null;
   }
 
+  boolean awaitsNode() {
+    return decision.equals(Decision.AWAITS_NODE);
+  }
+
   boolean isPlannedOn(Host other) {
     return other.equals(decision.host);
   }
@@ -224,6 +230,11 @@ final class ServiceRank {
   /** Returns whether its member runs, and nothing is about to restart or move it. */
   boolean isAtRest() {
     return hasMember() && isPlannedOn(host) && host.isUsable() && !isRequested();
+  }
+
+  /** Returns whether its member serves, and nothing is about to restart or move it. */
+  boolean servesAtRest() {
+    return isServing() && isAtRest();
   }
 
   /** Returns whether this plan has chosen its host, so that another choice would cost nothing. */

@@ -4,6 +4,7 @@ import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.HostResources;
 import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.internal.protocol.ServiceReport;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Map;
@@ -57,9 +58,15 @@ public record Snapshot(List<NodeInfo> nodes, List<ServiceInfo> services, Members
    *
    * @param hasBeenUp whether all its shards have ever served together
    * @param ranks all its ranks, in order
+   * @param absences the ranks of each node that has gone or is going, and may still return; the
+   *     oldest first
    */
   public record ServiceInfo(
-      WorldId id, ServiceLayout layout, boolean hasBeenUp, List<RankInfo> ranks) {}
+      WorldId id,
+      ServiceLayout layout,
+      boolean hasBeenUp,
+      List<RankInfo> ranks,
+      List<RankSet> absences) {}
 
   /**
    * One rank.

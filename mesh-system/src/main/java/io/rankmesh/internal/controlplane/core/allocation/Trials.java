@@ -16,14 +16,14 @@ final class Trials {
 
   static void plan(Service service) {
     for (Host host : service.hosts()) {
-      if (host.isUsable() && !host.isReady()) {
+      if (host.isUsable() && !host.isReady() && !service.mayLoseNode()) {
         if (host.isSuspect()) {
           host.failedRanks()
-              .filter(Trials::canServeAsTest)
+              .filter(ServiceRank::servesAtRest)
               .forEach(rank -> rank.tryToPlace(host::equals));
         } else {
           failuresOfVersion(host)
-              .filter(Trials::canServeAsTest)
+              .filter(ServiceRank::servesAtRest)
               .forEach(rank -> rank.tryToPlace(host::equals));
           takeFromLastOldHost(host);
           if (host.load() == 0 && needsTrial(host)) {
@@ -60,15 +60,11 @@ final class Trials {
         && old.size() == 1
         && usable.stream().noneMatch(other -> other.isOlderThan(old.get(0)))) {
       for (ServiceRank rank : List.copyOf(old.get(0).ranks())) {
-        if (canServeAsTest(rank) && isUntested(rank, host)) {
+        if (rank.servesAtRest() && isUntested(rank, host)) {
           rank.tryToPlace(host::equals);
         }
       }
     }
-  }
-
-  private static boolean canServeAsTest(ServiceRank rank) {
-    return rank.isServing() && rank.isAtRest();
   }
 
   /**
@@ -114,9 +110,10 @@ final class Trials {
   /** Moves one rank to the host, if possible without bringing two replicas into one zone. */
   private static void begin(Host host) {
     host.service().ranks().stream()
-        .filter(rank -> canServeAsTest(rank) && Rules.check(rank, host).isYes())
+        .filter(rank -> rank.servesAtRest() && Rules.check(rank, host).isYes())
         .min(
             Comparator.comparingInt((ServiceRank rank) -> Preferences.replicasInZone(rank, host))
+                .thenComparing(rank -> !host.hasFilesOf(rank))
                 .thenComparing(rank -> rank.host().hasVersionOf(host))
                 .thenComparingInt(rank -> -rank.host().load()))
         .ifPresent(rank -> rank.decide(Decision.on(host)));

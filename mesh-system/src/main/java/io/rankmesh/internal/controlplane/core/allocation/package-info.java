@@ -11,8 +11,9 @@
  *       which of those hosts is best.
  *   <li>{@code Cluster}, {@code Service}, {@code Host}, {@code Room} and {@code ServiceRank} are
  *       what they look at: the snapshot, together with the decisions so far.
- *   <li>{@code Allocator} has the steps of a plan. It leaves the harder ones to {@code RoomSearch},
- *       {@code ZoneSwaps}, {@code Trials}, {@code Balancer} and {@code Readiness}.
+ *   <li>{@code Allocator} has the steps of a plan. It leaves the harder ones to {@code Returns},
+ *       {@code RoomSearch}, {@code ZoneSwaps}, {@code Trials}, {@code Balancer}, {@code WarmMoves},
+ *       {@code Readiness} and {@code Cleanup}.
  * </ol>
  *
  * <p>To add a rule, write a class that implements {@code Rule}, add it to {@code Rules}, and test

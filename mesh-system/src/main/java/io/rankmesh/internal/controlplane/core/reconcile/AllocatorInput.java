@@ -14,6 +14,7 @@ import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.ServiceReport;
+import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -66,7 +67,12 @@ final class AllocatorInput {
   private static ServiceInfo service(WorldState world) {
     List<RankInfo> ranks = new ArrayList<>(Collections.nCopies(world.shape().size(), RankInfo.NEW));
     world.ranks().from(0).forEach(slot -> ranks.set(slot.rank(), rank(world, slot)));
-    return new ServiceInfo(world.id(), world.layout(), world.hasBeenLive(), ranks);
+    return new ServiceInfo(
+        world.id(),
+        world.layout(),
+        world.hasBeenLive(),
+        ranks,
+        world.absences().all().stream().map(WorldRecord.Absence::ranks).toList());
   }
 
   private static RankInfo rank(WorldState world, ProcSlot slot) {

@@ -124,6 +124,7 @@ public final class ServiceMoves {
             isPostponed,
             hasShrunk,
             state.hosts().anyLeavingNode().isPresent());
+    state.services().forEach(world -> world.absences().review(now));
     Map<WorldState, Plan> plans = new LinkedHashMap<>();
     Allocator.plan(AllocatorInput.of(state, membership))
         .forEach((id, plan) -> plans.put(state.world(id).orElseThrow(), plan));
@@ -209,7 +210,9 @@ public final class ServiceMoves {
         (why, ranks) ->
             causes.add(new WorldCause.Unplaced(RankSet.of(ranks), why.reason(), isTemporary(why))));
     causes.forEach(cause -> warnOfLostShards(world, cause, plan));
-    world.lastPlan(new LastPlan(causes, world.lastPlan().delayedMoves(), refused, plan.nodes()));
+    world.lastPlan(
+        new LastPlan(
+            causes, world.lastPlan().delayedMoves(), refused, plan.nodes(), plan.obsolete()));
   }
 
   /** Warns when shards begin to have no place for any replica. A missing second one is no news. */

@@ -44,8 +44,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Creates a world for each service that hosts declare, and tells these hosts what to prepare and
- * when they are ready. {@link ServiceMoves} starts and moves the ranks.
+ * Creates a world for each service that hosts declare, and tells these hosts what to prepare, what
+ * to delete, and when they are ready. {@link ServiceMoves} starts and moves the ranks.
  *
  * <p>Declarations are not stored. Each host repeats them whenever it announces itself, so a service
  * also returns in a mesh that has lost its stores.
@@ -309,7 +309,11 @@ public final class Services {
         next.put(
             host,
             new Effect.PlanServices(
-                host, confirmations.numberFor(host), new HashMap<>(), new HashSet<>()));
+                host,
+                confirmations.numberFor(host),
+                new HashMap<>(),
+                new HashMap<>(),
+                new HashSet<>()));
       }
     }
     for (WorldState world : state.services()) {
@@ -320,6 +324,8 @@ public final class Services {
         if (!arriving.isEmpty() && world.members().on(host, ServiceReport::hasPreparation)) {
           plan.arriving().put(world.id(), arriving);
         }
+        Optional.ofNullable(world.lastPlan().obsolete().get(host))
+            .ifPresent(shards -> plan.obsolete().put(world.id(), shards));
         if (requireNonNull(world.lastPlan().nodes().get(host)).whyNotReady().isEmpty()) {
           plan.ready().add(world.id());
         }

@@ -34,7 +34,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Decides when the members of services stop for a move, a restart or an eviction.
+ * Decides when the members of services stop for a move, a restart, an eviction, or the restart of
+ * their node.
  *
  * <p>An urgent move switches as soon as it is prepared. The others wait until membership is stable,
  * and switch a few at a time. Each stop waits for another replica if it would stop the last one of
@@ -144,7 +145,7 @@ final class Switches {
         .filter(slot -> plan.evicted().contains(slot.rank()))
         .map(slot -> new WorldEvent.ProcWarning(slot.proc(), EVICTION))
         .forEach(warning -> world.publish(new WorldUpdate.Notice(warning)));
-    world.goal().outdate(confirmed, Cause.RESTART); // only the evicted ones have no goal yet
+    world.goal().outdate(confirmed, Cause.RESTART); // those that don't move have no goal yet
     launcher.stopImmediately(world, confirmed);
     world.lastPlan(world.lastPlan().with(causes(delays)));
   }
@@ -180,7 +181,8 @@ final class Switches {
     IntStream ranks =
         IntStream.concat(
             world.queue().readyToStop().toSet().stream(),
-            plan.evicted().stream().mapToInt(rank -> rank));
+            Stream.concat(plan.evicted().stream(), plan.suspended().stream())
+                .mapToInt(rank -> rank));
     return world.ranks().get(RankSet.of(ranks)).stream()
         .filter(slot -> !plan.obstacles().containsKey(slot.rank()))
         .filter(slot -> world.members().awaitedPreparation(slot).isEmpty())

@@ -73,12 +73,17 @@ public sealed interface Effect {
   record FindPort(HostNode host, WorldId world) implements HostRequest {}
 
   /**
-   * Tells the host which ranks of services to prepare, and for which services it is ready.
+   * Tells the host which ranks of services to prepare, which shards to delete, and for which
+   * services it is ready.
    *
    * @param number rises when the host should confirm its state
    */
   record PlanServices(
-      HostNode host, long number, Map<WorldId, RankSet> arriving, Set<WorldId> ready)
+      HostNode host,
+      long number,
+      Map<WorldId, RankSet> arriving,
+      Map<WorldId, Set<Integer>> obsolete,
+      Set<WorldId> ready)
       implements Effect {}
 
   /** Notifies the host that no world uses it. */
@@ -190,6 +195,9 @@ public sealed interface Effect {
 
     /** The end of a wait for further hosts to declare a new service. */
     record Declarations(WorldId world) implements Deadline {}
+
+    /** The end of the wait for a node to return, with the number of its absence. */
+    record Return(WorldId world, long absence) implements Deadline {}
 
     /** No further host has joined, so services may spread. The world is {@link WorldId#SYSTEM}. */
     record Rebalance(WorldId world) implements Deadline {}

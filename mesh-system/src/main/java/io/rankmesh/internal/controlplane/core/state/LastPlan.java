@@ -7,6 +7,7 @@ import io.rankmesh.internal.protocol.HostNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What the last round of planning has found for one service. It is not stored, because the next
@@ -15,14 +16,16 @@ import java.util.Optional;
  * @param unplaced the ranks without a proc that no host may take now
  * @param delayedMoves the members that should move or restart, and have to wait
  * @param refused the members that should move, and that no host will take until the cluster changes
+ * @param obsolete the shards whose files each host should delete
  */
 public record LastPlan(
     List<WorldCause.Unplaced> unplaced,
     List<WorldCause.MoveDelayed> delayedMoves,
     Map<Integer, WaitReason> refused,
-    Map<HostNode, ServiceNode> nodes) {
+    Map<HostNode, ServiceNode> nodes,
+    Map<HostNode, Set<Integer>> obsolete) {
 
-  static final LastPlan NONE = new LastPlan(List.of(), List.of(), Map.of(), Map.of());
+  static final LastPlan NONE = new LastPlan(List.of(), List.of(), Map.of(), Map.of(), Map.of());
 
   /** Returns why a rank has no place, if so. */
   public Optional<WaitReason> whyUnplaced(int rank) {
@@ -39,6 +42,6 @@ public record LastPlan(
 
   /** Returns the same with the delays that the switches have added. */
   public LastPlan with(List<WorldCause.MoveDelayed> delays) {
-    return new LastPlan(unplaced, delays, refused, nodes);
+    return new LastPlan(unplaced, delays, refused, nodes, obsolete);
   }
 }

@@ -7,8 +7,10 @@ import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.ServiceLayout;
 import io.rankmesh.internal.protocol.ServiceReport;
 import io.rankmesh.topology.RankSet;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +43,15 @@ public record ServiceMembers(HostPool pool, WorldState world) {
 
   private Map<HostNode, ServiceReport> declarations() {
     return world.isService() ? pool.declarations().getOrDefault(world.id(), Map.of()) : Map.of();
+  }
+
+  /** Returns how long a replica waits for its node: the longest time that a host has declared. */
+  Duration returnTimeout() {
+    return hosts()
+        .flatMap(host -> on(host).stream())
+        .map(ServiceReport::returnTimeout)
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
   }
 
   // Ranks
@@ -118,8 +129,8 @@ public record ServiceMembers(HostPool pool, WorldState world) {
 
   /** Returns whether a rank runs, or will start without any other rank having to stop. */
   private boolean isExpected(int rank) {
-    return world.lastPlan().whyUnplaced(rank).orElse(WaitReason.NODE_JOINED)
-        == WaitReason.NODE_JOINED;
+    return world.lastPlan().whyUnplaced(rank).stream()
+        .allMatch(why -> why == WaitReason.NODE_JOINED || why == WaitReason.NODE_ABSENT);
   }
 
   /** Returns the other replicas of a rank that serve, apart from those that are about to stop. */

@@ -40,6 +40,7 @@ public final class WorldState {
   private final WorldGoal goal;
   private final RankTable ranks;
   private final WorldHosts hosts;
+  private final Absences absences;
   private final RestartBudget budget = new RestartBudget(this);
   private final FailureHistory failures = new FailureHistory();
   private Optional<WorldRequest> request = Optional.empty();
@@ -60,6 +61,7 @@ public final class WorldState {
     this.goal = new WorldGoal(mesh, this);
     this.ranks = new RankTable(mesh, this);
     this.hosts = new WorldHosts(mesh, this);
+    this.absences = new Absences(mesh, this);
     this.queue = new WorkQueue(() -> mesh.wake(this));
   }
 
@@ -112,6 +114,10 @@ public final class WorldState {
 
   public ServiceMembers members() {
     return new ServiceMembers(mesh.hosts(), this);
+  }
+
+  public Absences absences() {
+    return absences;
   }
 
   public LastPlan lastPlan() {

@@ -54,6 +54,9 @@ final class Fleet {
     /** Ranks that take memory although the control plane has not assigned them. */
     Set<Integer> closing = Set.of();
 
+    /** The shards on its disk. */
+    Set<Integer> files = Set.of();
+
     /** Its ranks whose members can't start. */
     Set<Integer> failing = Set.of();
 
@@ -131,7 +134,8 @@ final class Fleet {
                     id,
                     it.layout,
                     it.ranks.stream().anyMatch(rank -> rank.host().isPresent()),
-                    List.copyOf(it.ranks))));
+                    List.copyOf(it.ranks),
+                    /* absences= */ List.of())));
     return new Snapshot(
         nodes.values().stream().map(this::info).toList(),
         infos,
@@ -163,6 +167,8 @@ final class Fleet {
         service.layout,
         Optional.of(Duration.ofMinutes(1)),
         service.rankBytes,
+        /* returnTimeout= */ Duration.ZERO,
+        node.files,
         ServiceReport.PlanId.NONE,
         node.isReady,
         new ServiceReport.Loads(held, Set.of(), Set.of(), node.isProven),
