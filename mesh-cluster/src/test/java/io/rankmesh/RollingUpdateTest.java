@@ -118,6 +118,21 @@ class RollingUpdateTest {
   }
 
   @Test
+  void nodesThatStopTogetherWaitForNoHandOver() {
+    String endlessHandOver =
+        """
+        akka.cluster.singleton.min-number-of-hand-over-retries = 1000000
+        akka.coordinated-shutdown.phases.cluster-exiting.timeout = 1h
+        """;
+    IntStream.range(0, 3).forEach(i -> start(ReservedPorts.next(), 1, endlessHandOver));
+    awaitEvenLayout();
+
+    nodes.forEach(ActorSystem::terminate);
+
+    nodes.forEach(node -> get(node.getWhenTerminated()));
+  }
+
+  @Test
   @DisplayName(
       "AM-8: a crash of the control plane's node fails only the requests that it has taken")
   void survivesACrash() {

@@ -21,6 +21,7 @@ import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.controlplane.ControlPlaneSetup;
 import io.rankmesh.internal.controlplane.SystemSettings;
+import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.downing.MeshStopped;
 import io.rankmesh.internal.error.Throwables;
@@ -32,12 +33,10 @@ import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.store.DistributedWorldStore;
 import io.rankmesh.internal.store.StoreSettings;
 import io.rankmesh.internal.store.WorldCode;
-import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.system.SystemActor;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -65,12 +64,16 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
    */
   private static final FiniteDuration SINGLETON_MARGIN = FiniteDuration.create(1, TimeUnit.SECONDS);
 
+  private static final Duration SUCCESSOR_CHECK = Duration.ofMillis(100);
+
   private final ActorSystem<?> system;
   private final WorldCode code;
   private final DistributedWorldStore store;
   private final ControlPlaneMembers members;
 
-  private final AtomicBoolean isTerminatingLast = new AtomicBoolean();
+  /** Whether this node tells the others to terminate, and so must stay until a quorum knows. */
+  private final AtomicBoolean isStoppingMesh = new AtomicBoolean();
+
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
 
   ControlPlaneNode(ActorSystem<?> system, ActorRef<CodeAgent.Command> codeAgent) {
@@ -105,7 +108,16 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
                   .withRemovalMargin(margin.min(SINGLETON_MARGIN))
                   .withSingletonName(SINGLETON)
                   .withRole(MeshRoles.SYSTEM));
-      classic.systemActorOf(manager.withMailbox(MeshProps.MAILBOX), MANAGER);
+      akka.actor.ActorRef started =
+          classic.systemActorOf(manager.withMailbox(MeshProps.MAILBOX), MANAGER);
+      CoordinatedShutdown.get(system)
+          .addTask(
+              CoordinatedShutdown.PhaseClusterExiting(),
+              "mesh-system-without-successor",
+              () -> {
+                stopIfNoNodeStays(classic, started);
+                return CompletableFuture.completedFuture(Done.getInstance());
+              });
     }
     Props proxy =
         ClusterSingletonProxy.props(
@@ -116,6 +128,22 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
                 .withBufferSize(PROXY_BUFFER_SIZE));
     return Adapter.toTyped(
         classic.systemActorOf(proxy.withMailbox(MeshProps.MAILBOX), "mesh-system-proxy"));
+  }
+
+  /**
+   * Stops the singleton's manager as soon as no node is left to take over. If all nodes leave
+   * together, Akka would otherwise wait for a hand-over until its phase times out.
+   */
+  private static void stopIfNoNodeStays(ExtendedActorSystem system, akka.actor.ActorRef manager) {
+    Cluster cluster = Cluster.get(system);
+    if (cluster.isTerminated()) {
+      return;
+    }
+    if (ClusterState.up(cluster.state(), MeshRoles.SYSTEM).findAny().isEmpty()) {
+      system.stop(manager);
+    } else {
+      Background.after(SUCCESSOR_CHECK).execute(() -> stopIfNoNodeStays(system, manager));
+    }
   }
 
   /** Completes when the control plane, on this node or another, has stopped the system. */
@@ -147,10 +175,8 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
   }
 
   private void terminateEverywhere() {
-    isTerminatingLast.set(true);
-    Duration timeout = NodeTermination.phaseTimeout(system);
-    Instant latest = AwakeClock.instant().plus(timeout);
-    Background.orTimeout(store.stopMesh(), timeout)
+    isStoppingMesh.set(true);
+    Background.orTimeout(store.stopMesh(), NodeTermination.phaseTimeout(system))
         .whenComplete(
             (stored, failure) -> {
               if (failure != null) {
@@ -160,24 +186,8 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
                         "the stores have not confirmed the shutdown of the mesh ({}); if it returns when its nodes restart, shut it down again",
                         Throwables.message(failure));
               }
-              terminateLast(latest);
+              terminated.complete(Done.getInstance());
             });
-  }
-
-  /**
-   * Terminates this node after the other control plane nodes have left, or at {@code latest}. A
-   * node that left at the same time would wait for one of them to take over the control plane, and
-   * none does after the system has stopped.
-   */
-  private void terminateLast(Instant latest) {
-    if (AwakeClock.instant().isAfter(latest) || !members.hasOthers()) {
-      terminated.complete(Done.getInstance());
-    } else {
-      Duration soon = Duration.ofMillis(100);
-      system
-          .scheduler()
-          .scheduleOnce(soon, () -> terminateLast(latest), MeshProps.executor(system));
-    }
   }
 
   @Override
@@ -189,7 +199,7 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
   @Override
   public void onMeshStopped() {
     system.eventStream().tell(new EventStream.Publish<>(new MeshStopped()));
-    if (!isTerminatingLast.get()) {
+    if (!isStoppingMesh.get()) {
       terminated.completeAsync(Done::getInstance, MeshProps.executor(system));
     }
   }

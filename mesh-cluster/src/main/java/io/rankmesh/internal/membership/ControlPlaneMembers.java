@@ -90,13 +90,6 @@ public final class ControlPlaneMembers {
     return ClusterState.node(cluster.selfMember());
   }
 
-  /** Returns whether another node of the control plane exists and is reachable. */
-  public boolean hasOthers() {
-    Set<Member> unreachable = cluster.state().getUnreachable();
-    return controlPlane()
-        .anyMatch(it -> !unreachable.contains(it) && !it.equals(cluster.selfMember()));
-  }
-
   /**
    * Logs that a write to the store is still waiting for a quorum of the control plane nodes. A
    * short wait is not logged, because it is normal on a busy node and on one that is shutting down.
