@@ -6,5 +6,5 @@ COPY target/search.jar /app/lib/
 ARG VERSION
 ENV APP_VERSION=${VERSION:?}
 USER 10001:10001
-ENTRYPOINT ["java", "-XX:MaxRAMPercentage=70", "-XX:+ExitOnOutOfMemoryError", "--sun-misc-unsafe-memory-access=allow", "-cp", "/app/lib/*"]
+ENTRYPOINT ["java", "-XX:MaxRAMPercentage=35", "-XX:+ExitOnOutOfMemoryError", "--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED", "-cp", "/app/lib/*"]
 CMD ["-Dconfig.resource=kubernetes.conf", "com.example.search.Search"]

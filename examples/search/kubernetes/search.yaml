@@ -1,19 +1,22 @@
 apiVersion: apps/v1
-kind: Deployment
+kind: StatefulSet
 metadata:
   name: search
 spec:
+  serviceName: search-nodes
   replicas: 3
-  # An old pod stops only when a new one is ready. A release whose replicas can't load never is.
-  strategy:
-    rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
+  # The pods must start together, because Cluster Bootstrap waits for two. An update still restarts one pod at a
+  # time, and the next only when that is ready. A pod whose replicas can't load never is.
+  podManagementPolicy: Parallel
   selector:
     matchLabels: {app: search}
   template:
     metadata:
       labels: {app: search}
     spec:
-      # 5 s for preStop, 60 s for the leave timeout in Replica.service, and 45 s for Akka's shutdown.
+      securityContext: {fsGroup: 10001, fsGroupChangePolicy: OnRootMismatch}
+      # 5 s for preStop, 60 s for the leave timeout in Replica.service, and 45 s for Akka's shutdown. A pod needs the
+      # leave timeout only if it has the last replica of a shard.
       terminationGracePeriodSeconds: 110
       # The mesh keeps the replicas of a shard in different pods and zones. This spreads the pods over zones and machines.
       topologySpreadConstraints:
@@ -61,14 +64,22 @@ spec:
           # The Service sends requests for a moment after a pod begins to terminate.
           lifecycle:
             preStop: {sleep: {seconds: 5}}
-          # The heap is 70 % of this. After the loss of a pod, it must hold a replica of each of the three shards.
+          # The heap is 35 % of this, and mesh.host.service-memory 40 %, which holds a replica of each of the three shards.
           resources:
             requests: {cpu: 250m, memory: 1Gi}
             limits: {memory: 1Gi}
           securityContext:
             runAsNonRoot: true
             allowPrivilegeEscalation: false
+          volumeMounts:
+            - {name: indexes, mountPath: /data}
+  volumeClaimTemplates:
+    - metadata: {name: indexes}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: {requests: {storage: 1Gi}}
 ---
+# Makes the drain of a machine wait until the previous pod is ready again, so that no replica has to move.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

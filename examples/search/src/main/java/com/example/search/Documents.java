@@ -9,7 +9,7 @@ import java.util.List;
 import javax.sql.DataSource;
 
 /**
- * The documents in the database, which is the only durable state. Thread-safe; methods block.
+ * The documents in the database, from which each index can be built again. Thread-safe; methods block.
  *
  * <p>Each shard numbers its changes, so that a replica can ask for those that it lacks. The counter
  * is a row, whose lock makes the changes commit in the order of their numbers. With a sequence, a
@@ -46,6 +46,18 @@ final class Documents {
         throw new SQLException("the table shards has no row for shard " + shard);
       }
       connection.commit();
+    }
+  }
+
+  /** Returns the identity of the database. The versions of another one would mean other changes. */
+  String origin() throws SQLException {
+    try (Connection connection = database.getConnection();
+        PreparedStatement select = connection.prepareStatement("SELECT id FROM origin")) {
+      ResultSet row = select.executeQuery();
+      if (!row.next()) {
+        throw new SQLException("the table origin is empty; run schema.sql");
+      }
+      return row.getString(1);
     }
   }
 

@@ -8,12 +8,14 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.pattern.StatusReply;
+import com.typesafe.config.Config;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Preparation;
 import io.rankmesh.actor.ServiceSpec;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.topology.Shape;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -59,17 +61,25 @@ final class Replica {
   }
 
   /**
-   * Declares two replicas of each shard. A new one builds its index while the old one serves.
+   * Declares two replicas of each shard. A replica whose node restarts waits for it, and opens its
+   * index again. One that moves builds a new index while the old one serves.
    *
-   * @param shardBytes the memory for one replica, by which the mesh decides how many fit on a node
+   * @param settings the section {@code search} of the configuration
    */
-  static ServiceSpec<Command> service(Documents documents, long shardBytes) {
+  static ServiceSpec<Command> service(Documents documents, Config settings) {
+    ShardDirectories directories = new ShardDirectories(Path.of(settings.getString("directory")));
     Preparation<ShardIndex> load =
         Preparation.of(
-            at -> ShardIndex.load(documents, at.without("replica").rank()), Duration.ofMinutes(1));
+            at -> {
+              int shard = at.without("replica").rank();
+              return ShardIndex.load(documents, shard, directories.of(shard));
+            },
+            Duration.ofMinutes(1));
     return ServiceSpec.of("index", SHARDS + ",replica=2", Command.class, load, Replica::create)
         .withReplicas("replica")
-        .withMemoryPerRank(shardBytes);
+        .withMemoryPerRank(settings.getBytes("shard-size"))
+        .withLocalShards(directories)
+        .withReturnTimeout(settings.getDuration("return-timeout"));
   }
 
   private static Behavior<Command> create(SpawnContext spawn, ShardIndex index) {

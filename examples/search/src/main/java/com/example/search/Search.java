@@ -42,7 +42,7 @@ public final class Search {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     ServiceMetrics.of(system).bindTo(registry);
     Mesh mesh = Mesh.get(system);
-    ActorMesh<Replica.Command> index = mesh.service(Replica.service(documents, settings.getBytes("shard-size")));
+    ActorMesh<Replica.Command> index = mesh.service(Replica.service(documents, settings));
 
     Route routes =
         Directives.concat(

@@ -8,22 +8,28 @@ import com.example.search.Replica.Hit;
 import com.example.search.Replica.Hits;
 import com.example.search.Replica.Query;
 import com.example.search.Routes.Found;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import com.zaxxer.hikari.HikariDataSource;
 import io.rankmesh.testkit.TestActorMesh;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Searches and writes without a cluster: first on probes, and then on the real replicas. */
 class RoutesTest {
+  @TempDir Path disks;
   private final ActorTestKit kit = ActorTestKit.create();
   private final HikariDataSource database = emptyDatabase();
   private final Documents documents = new Documents(database);
 
-  private static HikariDataSource emptyDatabase() {
+  static HikariDataSource emptyDatabase() {
     HikariDataSource pool = new HikariDataSource();
     pool.setJdbcUrl(
         "jdbc:h2:mem:" + UUID.randomUUID() + ";INIT=RUNSCRIPT FROM 'classpath:schema.sql'");
@@ -39,6 +45,19 @@ class RoutesTest {
 
   private Routes routes(TestActorMesh<Command> index) {
     return new Routes(index.handle(), documents, Runnable::run, Duration.ofMinutes(1));
+  }
+
+  /** Starts the real replicas, each with a directory of its own. */
+  private TestActorMesh<Command> replicas() {
+    return TestActorMesh.of(kit, rank -> Replica.service(documents, settingsOf(rank)));
+  }
+
+  private Config settingsOf(int rank) {
+    return ConfigFactory.parseMap(
+        Map.of(
+            "directory", disks.resolve("rank-" + rank).toString(),
+            "shard-size", "1 MiB",
+            "return-timeout", "1m"));
   }
 
   private static void answer(TestActorMesh<Command> index, int rank, Hit hit) {
@@ -63,7 +82,7 @@ class RoutesTest {
 
   @Test
   void theNextSearchSeesAWrite() {
-    Routes routes = routes(TestActorMesh.of(kit, Replica.service(documents, 1 << 20)));
+    Routes routes = routes(replicas());
 
     routes.store("note", "a ripe pear").join();
     assertEquals(1, routes.search("Pear ripe").join().total());
@@ -74,14 +93,14 @@ class RoutesTest {
 
   @Test
   void oneReplicaOfEachShardIsEnough() {
-    TestActorMesh<Command> index = TestActorMesh.of(kit, Replica.service(documents, 1 << 20));
+    TestActorMesh<Command> index = replicas();
     Routes routes = routes(index);
     List.of("a", "b", "c", "d", "e").forEach(id -> routes.store(id, "pear").join());
 
     List.of(0, 2, 4).forEach(index::kill);
     assertEquals(5, routes.search("pear").join().total());
 
-    List.of(0, 2, 4).forEach(index::restart); // they load from the database
+    List.of(0, 2, 4).forEach(index::restart); // they catch up from the database
     List.of(1, 3, 5).forEach(index::kill);
     assertEquals(5, routes.search("pear").join().total());
   }
