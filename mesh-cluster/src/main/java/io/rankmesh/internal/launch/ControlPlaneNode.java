@@ -132,18 +132,20 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
 
   /**
    * Stops the singleton's manager as soon as no node is left to take over. If all nodes leave
-   * together, Akka would otherwise wait for a hand-over until its phase times out.
+   * together, Akka would otherwise wait for a hand-over until its phase times out. Even the first
+   * check is delayed, because the manager must answer Akka's own tasks of that phase.
    */
   private static void stopIfNoNodeStays(ExtendedActorSystem system, akka.actor.ActorRef manager) {
     Cluster cluster = Cluster.get(system);
-    if (cluster.isTerminated()) {
-      return;
-    }
-    if (ClusterState.up(cluster.state(), MeshRoles.SYSTEM).findAny().isEmpty()) {
-      system.stop(manager);
-    } else {
-      Background.after(SUCCESSOR_CHECK).execute(() -> stopIfNoNodeStays(system, manager));
-    }
+    Background.after(SUCCESSOR_CHECK)
+        .execute(
+            () -> {
+              if (ClusterState.up(cluster.state(), MeshRoles.SYSTEM).findAny().isEmpty()) {
+                manager.tell(PoisonPill.getInstance(), akka.actor.ActorRef.noSender());
+              } else if (!cluster.isTerminated()) {
+                stopIfNoNodeStays(system, manager);
+              }
+            });
   }
 
   /** Completes when the control plane, on this node or another, has stopped the system. */
