@@ -175,10 +175,10 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
   }
 
   /** All members of a service serve, but some of its replicas have no place. */
-  record Degraded(WorldId world) implements Change {
+  record Degraded(WorldId world, WorldProblems causes) implements Change {
     @Override
     public String toString() {
-      return "world " + world + ": DEGRADED";
+      return "world " + world + ": DEGRADED\n  " + causes;
     }
   }
 

@@ -129,7 +129,7 @@ public record WorldDiff(CachedWorld before, CachedWorld after, RankSet ranks) {
     } else if (status instanceof WorldStatus.Live) {
       return Optional.of(new WorldEvent.Live(id));
     } else if (status instanceof WorldStatus.Degraded) {
-      return Optional.of(new WorldEvent.Degraded(id));
+      return Optional.of(new WorldEvent.Degraded(id, causes));
     } else if (status instanceof WorldStatus.Updating) {
       return Optional.of(new WorldEvent.Updating(id));
     } else if (status instanceof WorldStatus.Completed) {
