@@ -1,9 +1,11 @@
 package com.example.search;
 
+import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.event.Logging;
 import akka.http.javadsl.Http;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpResponse;
@@ -58,6 +60,22 @@ public final class Search {
     // This comes last, so that /ready already covers the service and the server.
     AkkaManagement.get(system).start().toCompletableFuture().join();
     ClusterBootstrap.get(system).start();
+    endQuietly(system);
+  }
+
+  /**
+   * When the ActorSystem terminates, Akka would warn of each connection that it closes itself, and
+   * report the HTTP clients of Cluster Bootstrap as failed.
+   */
+  private static void endQuietly(ActorSystem<?> system) {
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseClusterExitingDone(),
+            "end-quietly",
+            () -> {
+              system.classicSystem().eventStream().setLogLevel(Logging.ErrorLevel());
+              return Http.get(system).shutdownAllConnectionPools().thenApply(all -> Done.done());
+            });
   }
 
   /**

@@ -4,9 +4,10 @@ import io.rankmesh.actor.LocalShards;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import org.apache.lucene.index.SegmentInfos;
+import org.apache.lucene.store.FSDirectory;
 import org.apache.lucene.util.IOUtils;
 
 /** The indexes on this node's disk, with one directory for each shard. */
@@ -16,12 +17,17 @@ record ShardDirectories(Path root) implements LocalShards {
     return root.resolve("shard-" + shard);
   }
 
+  /** Lists the indexes that have a commit, from which a load can continue. */
   @Override
-  public Set<Integer> list() {
-    return IntStream.range(0, Replica.SHARDS.size())
-        .filter(shard -> Files.isDirectory(of(shard)))
-        .boxed()
-        .collect(Collectors.toSet());
+  public Set<Integer> list() throws IOException {
+    Set<Integer> shards = new HashSet<>();
+    for (int shard = 0; shard < Replica.SHARDS.size(); shard++) {
+      if (Files.isDirectory(of(shard))
+          && SegmentInfos.getLastCommitGeneration(FSDirectory.listAll(of(shard))) > 0) {
+        shards.add(shard);
+      }
+    }
+    return shards;
   }
 
   @Override

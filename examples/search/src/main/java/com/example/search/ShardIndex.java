@@ -29,6 +29,8 @@ import org.apache.lucene.search.ScoreDoc;
 import org.apache.lucene.search.SearcherManager;
 import org.apache.lucene.store.Directory;
 import org.apache.lucene.store.FSDirectory;
+import org.apache.lucene.store.Lock;
+import org.apache.lucene.store.LockObtainFailedException;
 import org.apache.lucene.util.IOUtils;
 import org.apache.lucene.util.QueryBuilder;
 import org.slf4j.Logger;
@@ -82,7 +84,7 @@ final class ShardIndex implements AutoCloseable {
       LOG.info("shard {} has caught up from version {} to {}", shard, version, index.version);
       return index;
     } catch (IOException | RuntimeException e) {
-      IOUtils.closeWhileHandlingException(index::close);
+      IOUtils.closeWhileHandlingException(index::close); // removes the files that no commit has
       throw e;
     }
   }
@@ -93,7 +95,9 @@ final class ShardIndex implements AutoCloseable {
    */
   private static long committedVersion(Path directory, String identity) throws IOException {
     try (Directory files = FSDirectory.open(directory);
+        Lock lock = files.obtainLock(IndexWriter.WRITE_LOCK_NAME);
         DirectoryReader reader = DirectoryReader.open(files)) {
+      lock.ensureValid();
       Map<String, String> commit = reader.getIndexCommit().getUserData();
       if (!identity.equals(commit.get("identity"))) {
         LOG.warn("{} has {}, and not {}", directory, commit.get("identity"), identity);
@@ -106,8 +110,8 @@ final class ShardIndex implements AutoCloseable {
     } catch (IndexNotFoundException e) {
       return 0;
     } catch (IOException | RuntimeException e) {
-      if (Thread.currentThread().isInterrupted()) {
-        throw e; // the mesh has cancelled the load, which says nothing about the files
+      if (Thread.currentThread().isInterrupted() || e instanceof LockObtainFailedException) {
+        throw e; // the load is cancelled, or another process uses the files
       }
       LOG.warn("{} is damaged: {}", directory, e.toString());
       return 0;

@@ -66,6 +66,13 @@ class ShardIndexTest {
   }
 
   @Test
+  void itReplacesADamagedLock() throws Exception {
+    Files.writeString(directory.resolve("write.lock"), "junk");
+
+    assertEquals(1, loadAndCount(documents, "pear"));
+  }
+
+  @Test
   void itReplacesTheIndexOfAnotherDatabase() throws Exception {
     try (HikariDataSource other = RoutesTest.emptyDatabase()) {
       new Documents(other).put(ID, "plum");
