@@ -103,7 +103,7 @@ final class ShardFiles {
               .collect(Collectors.toUnmodifiableSet());
     } catch (Throwable e) {
       LOG.error(
-          "service {}: LocalShards.list has failed, so this node counts as empty until its next load",
+          "service {}: LocalShards.list has failed, so this node counts as empty and deletes nothing; the call is repeated after the next load",
           service,
           Throwables.readable(e));
     }

@@ -75,7 +75,7 @@ final class PreparedLeave {
   private synchronized CompletableFuture<Done> await() {
     long seconds = timeout.toSeconds();
     LOG.info(
-        "this node keeps serving for up to {} s, while other nodes take over its ranks", seconds);
+        "this node keeps serving for up to {} s, until other nodes serve all its shards", seconds);
     CompletableFuture<Done> over = new CompletableFuture<>();
     poll(over);
     return Background.onTimeout(

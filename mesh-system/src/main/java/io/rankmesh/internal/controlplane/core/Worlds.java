@@ -315,7 +315,7 @@ public final class Worlds {
       changes.stalled(world);
       state.wake(world);
     } else if (deadline instanceof Deadline.Return timeout) {
-      world.absences().end(timeout.absence());
+      world.absences().timedOut(timeout.absence());
       state.wake(world);
     } else if (deadline instanceof Deadline.Rejoin) {
       takeover.giveUp(world);

@@ -8,6 +8,7 @@ import io.rankmesh.admin.ShardHealth;
 import io.rankmesh.admin.WaitReason;
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.protocol.ChangeReply;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -39,17 +40,22 @@ class ReturningNodesTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private final Scene scene = new Scene();
-  private final ServiceHosts hosts = new ServiceHosts(scene);
+  private final ServiceHosts hosts = emptyHosts(scene);
 
   /** The node of each rank after the first start. */
   private String firstLayout = "";
 
-  ReturningNodesTest() {
+  private static ServiceHosts emptyHosts(Scene scene) {
+    ServiceHosts hosts = new ServiceHosts(scene);
     hosts.hasReplicas = node -> true;
     hosts.hasPreparation = true;
     hosts.hasDisks = true;
     hosts.returnTimeout = TIMEOUT;
     hosts.diskOf = node -> node.toLowerCase(Locale.ROOT);
+    return hosts;
+  }
+
+  ReturningNodesTest() {
     hosts.zone = node -> Optional.of("zone" + hosts.diskOf.apply(node).charAt(0) % 3);
     hosts.rankBytes = (node, service) -> 2;
     hosts.capacity = node -> 6;
@@ -185,6 +191,48 @@ class ReturningNodesTest {
   }
 
   @Test
+  void twoCrashedNodesWithACommonShardReturnBeforeTheirCrashesAreCertain() {
+    Scene other = new Scene();
+    ServiceHosts four = emptyHosts(other);
+    Map<WorldId, Shape> index = Map.of(TRAIN, Shape.parse("shard=5,replica=2"));
+    four.join(index, "1", "a", "b", "c", "d");
+    four.coldLoads = 0;
+    List.of("b", "c").forEach(other::unreachable);
+    four.join(index, "1", "B", "C");
+
+    List.of("b", "c").forEach(four::remove);
+
+    assertThat(four.layout()).hasSize(10);
+    assertThat(four.coldLoads).isZero();
+  }
+
+  @Test
+  void aCrashedNodeThatReturnsDoesNotEndTheWaitForAnother() {
+    hosts.shutDown("a");
+    scene.unreachable("e");
+
+    hosts.join(INDEX, "1", "E");
+    hosts.remove("e");
+
+    assertThat(waitingReplicas()).isEqualTo(2);
+    hosts.join(INDEX, "1", "A");
+    assertAllAreBackAfter(0);
+  }
+
+  @Test
+  void aNodeThatReturnsLateDoesNotEndTheWaitForAnother() {
+    hosts.shutDown("a");
+    hosts.returnTimeoutExpires();
+    hosts.coldLoads = 0;
+    hosts.shutDown("e");
+
+    hosts.join(INDEX, "1", "A");
+    hosts.join(INDEX, "1", "E");
+
+    assertCompleteAfter(0);
+  }
+
+  @Test
   void aSpareNodeDoesNotEndTheWait() {
     hosts.join(INDEX, "1", "g", "h", "i", "j", "k", "l", "m");
     String busy = hosts.layout().substring(0, 1);
@@ -203,6 +251,7 @@ class ReturningNodesTest {
     hosts.returnTimeoutExpires();
 
     assertCompleteAfter(2);
+    assertThat(hosts.warnings).hasSize(1);
   }
 
   @ParameterizedTest
@@ -372,24 +421,49 @@ class ReturningNodesTest {
   @DisplayName(
       "SA-43: after a stop of the whole cluster, each node gets its shards, in any order of arrival")
   void theWholeClusterStartsAgain(long seed) {
-    ServiceHosts next = new ServiceHosts(new Scene());
-    next.hasReplicas = hosts.hasReplicas;
-    next.hasPreparation = true;
-    next.hasDisks = true;
-    next.zone = hosts.zone;
-    next.doesTimePass = false;
+    ServiceHosts next = stoppedCluster();
     List<String> order = new ArrayList<>(NODES);
     Collections.shuffle(order, new Random(seed));
 
-    for (String node : order) {
-      next.files(node).addAll(hosts.files(node));
-      next.join(INDEX, "1", node);
-    }
+    order.forEach(node -> next.join(INDEX, "1", node));
     next.calmDown();
 
     assertThat(next.layout()).hasSize(12);
     assertThat(next.coldLoads).isZero();
     assertThat(next.loads).isEqualTo(12);
+  }
+
+  @Test
+  void theOtherNodesOvertakeAnEmptyOneThatStartsFirst() {
+    ServiceHosts next = stoppedCluster();
+    next.files("a").clear();
+    next.isSlow = (node, rank) -> !next.files(node).contains(rank / 2);
+
+    NODES.forEach(node -> next.join(INDEX, "1", node));
+
+    assertThat(NODES).map(next::ranksOn).containsOnly(2L);
+    assertThat(next.coldLoads).as("only those that the empty node has begun").isEqualTo(6);
+  }
+
+  /** Returns the hosts of a new mesh, which have the disks of this one and don't run yet. */
+  private ServiceHosts stoppedCluster() {
+    ServiceHosts next = emptyHosts(new Scene());
+    next.zone = hosts.zone;
+    next.doesTimePass = false;
+    NODES.forEach(node -> next.files(node).addAll(hosts.files(node)));
+    return next;
+  }
+
+  @Test
+  void aNodeKeepsItsFilesWhileARequestedMoveDelaysItsRanks() {
+    hosts.shutDown("c");
+    hosts.returnTimeoutExpires();
+    hosts.isSlow = (node, rank) -> !hosts.files(node).contains(rank / 2);
+    assertThat(scene.move(TRAIN, 11)).isInstanceOf(ChangeReply.Accepted.class);
+
+    hosts.join(INDEX, "1", "C");
+
+    assertThat(hosts.files("c")).hasSize(2);
   }
 
   @Test

@@ -207,9 +207,11 @@ public final class Allocator {
     Balancer.run(service, Allocator::movesForFree, host -> !host.isDoubtful());
   }
 
-  /** The load of a host that is not ready may be its trial, which must not be taken from it. */
+  /** In an update, the load of a host that is not ready may be its trial, which must stay there. */
   private static boolean isLoading(ServiceRank rank) {
-    return rank.state() == ServiceRank.State.LOADING && rank.isAtRest() && rank.host().isReady();
+    return rank.state() == ServiceRank.State.LOADING
+        && rank.isAtRest()
+        && (rank.host().isReady() || !rank.service().cluster().hasMixedVersions());
   }
 
   private static boolean movesForFree(ServiceRank rank) {
@@ -218,14 +220,11 @@ public final class Allocator {
   }
 
   /**
-   * Spreads the ranks that serve, unless an operator is moving some, or a node may return. A host
-   * keeps its ranks until it is ready, or its trial would never end. In an update, it gets none
-   * before then either.
+   * Spreads the ranks that serve. A host keeps its ranks until it is ready, or its trial would
+   * never end. In an update, it gets none before then either.
    */
   private Set<ServiceRank> rebalance(Service service) {
-    if (service.expectsReturn()
-        || service.ranks().stream()
-            .anyMatch(rank -> rank.isRequested() && rank.target().isPresent())) {
+    if (service.holdsUpRebalance()) {
       return Set.of();
     }
     return Balancer.run(

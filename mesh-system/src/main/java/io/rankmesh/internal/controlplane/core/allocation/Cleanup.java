@@ -19,7 +19,7 @@ final class Cleanup {
     Map<HostNode, Set<Integer>> obsolete = new HashMap<>();
     if (cluster.rebalanceDelay().isPresent()
         || cluster.isUpdatePaused()
-        || service.expectsReturn()) {
+        || service.holdsUpRebalance()) {
       return obsolete;
     }
     for (Host host : service.hosts()) {

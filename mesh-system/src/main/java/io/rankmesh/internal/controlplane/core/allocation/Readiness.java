@@ -56,6 +56,8 @@ final class Readiness {
       return Optional.of(WaitReason.TOO_LARGE);
     } else if (awaitsRanks(host)) {
       return Optional.of(WaitReason.LOADING);
+    } else if (host.service().mayLoseNode()) {
+      return Optional.of(WaitReason.HOST_UNREACHABLE);
     }
     return firstStart.or(() -> whyVersionIsInDoubt(host)).or(() -> whyIdle(host));
   }
@@ -80,8 +82,6 @@ final class Readiness {
   private Optional<WaitReason> whyIdle(Host host) {
     if (!host.report().serving().isEmpty()) {
       return Optional.empty();
-    } else if (host.service().mayLoseNode()) {
-      return Optional.of(WaitReason.HOST_UNREACHABLE);
     } else if (cluster.hasMixedVersions()) {
       return Optional.of(WaitReason.RELEASE_ON_TRIAL).filter(any -> Trials.isVersionOnTrial(host));
     }

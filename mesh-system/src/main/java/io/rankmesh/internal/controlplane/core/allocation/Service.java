@@ -115,9 +115,13 @@ final class Service {
     return mayLoseNode;
   }
 
-  /** Returns whether ranks wait for a node to return, or may soon do so. */
-  boolean expectsReturn() {
-    return mayLoseNode || !info.absences().isEmpty();
+  /**
+   * Returns whether a rebalance must wait for a node that may return, or for an operator's move.
+   */
+  boolean holdsUpRebalance() {
+    return mayLoseNode
+        || !info.absences().isEmpty()
+        || ranks.stream().anyMatch(rank -> rank.isRequested() && rank.target().isPresent());
   }
 
   /** Returns the most ranks that a host has if they are spread evenly over the usable ones. */

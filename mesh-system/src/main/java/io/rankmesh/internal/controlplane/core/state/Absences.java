@@ -1,7 +1,10 @@
 package io.rankmesh.internal.controlplane.core.state;
 
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.protocol.WorldRecord.Absence;
+import io.rankmesh.internal.protocol.WorldUpdate;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.time.Instant;
@@ -96,13 +99,24 @@ public final class Absences {
             left.isNegative() ? Duration.ZERO : left));
   }
 
-  /** Ends an absence, unless it is over already. */
-  public void end(long number) {
-    if (open.remove(number) != null) {
-      timed.remove(number);
-      world.changed();
-      mesh.emit(new Effect.CancelDeadline(new Deadline.Return(world.id(), number)));
+  /** Handles the expiry of {@link Deadline.Return}. */
+  public void timedOut(long number) {
+    Absence absence = open.get(number);
+    if (absence != null) {
+      String warning =
+          "its node has not returned within the return timeout, so ranks [%s] load elsewhere"
+              .formatted(absence.ranks());
+      ProcId first = world.id().proc(absence.ranks().runs().get(0));
+      world.publish(new WorldUpdate.Notice(new WorldEvent.ProcWarning(first, warning)));
+      end(number);
     }
+  }
+
+  private void end(long number) {
+    open.remove(number);
+    timed.remove(number);
+    world.changed();
+    mesh.emit(new Effect.CancelDeadline(new Deadline.Return(world.id(), number)));
   }
 
   private void add(Absence absence) {
