@@ -3,6 +3,7 @@ package io.rankmesh.internal.host;
 import static java.util.Objects.requireNonNull;
 
 import akka.Done;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import io.rankmesh.actor.Preparation;
@@ -57,6 +58,7 @@ public final class HostedServices {
   private final ActorRef<HostAgentCommand> agent;
   private final Timers<HostAgentCommand> timers;
   private final HostSetup setup;
+  private final CoordinatedShutdown shutdown;
   private final Preparations preparations;
   private final Map<WorldId, Service> services = new HashMap<>();
   private PlanId followed = PlanId.NONE;
@@ -66,6 +68,7 @@ public final class HostedServices {
     this.agent = context.getSelf();
     this.timers = timers;
     this.setup = setup;
+    this.shutdown = CoordinatedShutdown.get(context.getSystem());
     this.preparations =
         new Preparations(
             setup.settings().concurrentPreparations(),
@@ -235,7 +238,8 @@ public final class HostedServices {
           .filter(rank -> !arriving.contains(rank))
           .toList()
           .forEach(this::discard);
-      if (spec.preparation().isPresent()) {
+      // When nodes stop together, a plan may be older than this node's report of its shutdown.
+      if (spec.preparation().isPresent() && shutdown.getShutdownReason().isEmpty()) {
         Set<Integer> here = ranksIn(State.class);
         arriving.stream()
             .filter(rank -> !here.contains(rank) && !failures.isBackingOff(rank, setup.now()))

@@ -162,6 +162,17 @@ class HostedServicesTest {
   }
 
   @Test
+  void aNodeThatHasBegunToShutDownPreparesNoFurtherRank() {
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(kit.system());
+    shutdown.addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "wait", () -> gate);
+    shutdown.runAll(CoordinatedShutdown.unknownReason());
+
+    plan(0);
+
+    assertThat(report().loads()).isEqualTo(ServiceReport.Loads.NONE);
+  }
+
+  @Test
   void aMoveThatIsCancelledDuringItsLoadInterruptsIt() {
     isLoadInterruptible = true;
     plan(0);
