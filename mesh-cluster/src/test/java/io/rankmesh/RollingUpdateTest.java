@@ -123,11 +123,29 @@ class RollingUpdateTest {
         """
         akka.cluster.singleton.min-number-of-hand-over-retries = 1000000
         akka.coordinated-shutdown.phases.cluster-exiting.timeout = 1h
+        akka.cluster { gossip-interval = 1s, leader-actions-interval = 1s }
         """;
     IntStream.range(0, 3).forEach(i -> start(ReservedPorts.next(), 1, endlessHandOver));
     awaitEvenLayout();
+    List<CompletableFuture<Done>> arrivals =
+        nodes.stream().map(node -> new CompletableFuture<Done>()).toList();
+    CompletableFuture<Done> allAreAboutToLeave =
+        CompletableFuture.allOf(arrivals.toArray(CompletableFuture<?>[]::new))
+            .thenApply(all -> Done.done());
+    for (int i = 0; i < nodes.size(); i++) {
+      CompletableFuture<Done> arrival = arrivals.get(i);
+      CoordinatedShutdown.get(nodes.get(i))
+          .addTask(
+              CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
+              "together",
+              () -> {
+                arrival.complete(Done.done());
+                return allAreAboutToLeave;
+              });
+    }
 
-    nodes.forEach(ActorSystem::terminate);
+    nodes.forEach(
+        node -> CoordinatedShutdown.get(node).runAll(CoordinatedShutdown.jvmExitReason()));
 
     nodes.forEach(node -> get(node.getWhenTerminated()));
   }
