@@ -232,6 +232,38 @@ class ReturningNodesTest {
     assertCompleteAfter(0);
   }
 
+  @ParameterizedTest
+  @CsvSource({"a, d", "d, a", "b, c", "c, b", "a, b", "b, a"})
+  void ofTwoAbsentNodesWithCommonShardsNeitherLoadsFromScratch(String first, String second) {
+    ServiceHosts four = emptyHosts(new Scene());
+    Map<WorldId, Shape> index = Map.of(TRAIN, Shape.parse("shard=2,replica=3"));
+    four.join(index, "1", "a", "b", "c", "d");
+    four.coldLoads = 0;
+    four.shutDown(first);
+    four.shutDown(second);
+
+    four.join(index, "1", again(second));
+    four.join(index, "1", again(first));
+
+    assertThat(four.layout()).hasSize(6);
+    assertThat(four.coldLoads).isZero();
+  }
+
+  @Test
+  void aReplicaThatHasLoadedElsewhereIsNoLongerPartOfItsAbsence() {
+    Scene other = new Scene();
+    ServiceHosts three = emptyHosts(other);
+    three.join(Map.of(TRAIN, Shape.parse("shard=3,replica=2")), "1", "a", "b", "c");
+    three.shutDown("a");
+
+    other.unreachable("b");
+    three.obey();
+
+    assertThat(other.worlds.hosts().state().services().get(0).absences().all())
+        .singleElement()
+        .matches(absence -> absence.ranks().size() == 1);
+  }
+
   @Test
   void aSpareNodeDoesNotEndTheWait() {
     hosts.join(INDEX, "1", "g", "h", "i", "j", "k", "l", "m");
@@ -402,6 +434,20 @@ class ReturningNodesTest {
 
     assertCompleteAfter(0);
     assertThat(pair).map(node -> hosts.ranksOn(again(node))).containsOnly(2L);
+  }
+
+  @Test
+  void theMovesToALateNodeAreListedWhileTheyWait() {
+    hosts.shutDown("c");
+    hosts.returnTimeoutExpires();
+    hosts.doesTimePass = false;
+
+    hosts.join(INDEX, "1", "C");
+
+    assertThat(hosts.delays())
+        .singleElement()
+        .isInstanceOfSatisfying(
+            WorldCause.MoveDelayed.class, delay -> assertThat(delay.ranks().size()).isEqualTo(2));
   }
 
   @Test
