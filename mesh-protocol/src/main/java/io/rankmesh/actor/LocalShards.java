@@ -15,8 +15,8 @@ public interface LocalShards {
   /**
    * Returns the shards whose files here would shorten a load. This is only a hint for the
    * placement, so the {@link Preparation} must still check the files, and replace bad ones. The
-   * mesh deletes only the shards that are listed, so a load that fails or is interrupted should
-   * remove what it can't use again.
+   * mesh deletes only the shards that are listed, so a load that fails or is interrupted must
+   * delete any files that this method would not report.
    *
    * <p>The mesh calls this when the service is declared, and after each load and deletion. The node
    * counts as empty if the call fails, and while the first call takes longer than 5 s. Numbers that

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 final class ShardIndex implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ShardIndex.class);
 
-  /** Raise this when a release indexes documents differently, so that it builds them anew. */
+  /** Raise this when a release indexes documents differently. Each node then rebuilds its indexes. */
   private static final int FORMAT = 1;
 
   private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(10);

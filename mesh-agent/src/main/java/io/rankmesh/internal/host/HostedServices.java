@@ -265,7 +265,7 @@ public final class HostedServices {
           });
     }
 
-    /** Runs on the thread of the preparation. */
+    /** Loads a rank, after any deletion of its shard has ended. Blocks the preparation's thread. */
     private Object load(Preparation<?> preparation, int rank) throws Exception {
       if (files.isPresent()) {
         files.get().awaitDeletion(layout.shardOf(rank));

@@ -71,7 +71,10 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
   private final DistributedWorldStore store;
   private final ControlPlaneMembers members;
 
-  /** Whether this node tells the others to terminate, and so must stay until a quorum knows. */
+  /**
+   * Whether this node is announcing the end of the mesh. It terminates when a quorum has stored
+   * that.
+   */
   private final AtomicBoolean isStoppingMesh = new AtomicBoolean();
 
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();

@@ -141,7 +141,10 @@ final class Balancer {
     return Optional.empty();
   }
 
-  /** A rank that does not serve yet stays with its files, from which it loads much sooner. */
+  /**
+   * Returns whether a rank may move for balance. One that does not serve yet never goes from a host
+   * that has its files to one that lacks them, because it would then load from scratch.
+   */
   static boolean mayMove(ServiceRank rank, Host from, Host to) {
     return (rank.isServing() || to.hasFilesOf(rank) || !from.hasFilesOf(rank))
         && Preferences.replicasInZone(rank, to) <= Preferences.replicasInZone(rank, from)

@@ -57,7 +57,7 @@ final class Preferences {
     return cost(host.hadRanks() || rank.isShardLost());
   }
 
-  /** Keeps the next two preferences from piling all ranks onto a single node. */
+  /** Keeps a node that has many files, or the newest version, from getting all ranks. */
   private static int exceedsItsShare(ServiceRank rank, Host host) {
     return cost(host.load() > host.service().share());
   }

@@ -34,7 +34,7 @@ final class WarmMoves {
     this.isMovable = isMovable;
   }
 
-  /** Moves some of the movable ranks to some of the receiving hosts, and returns those ranks. */
+  /** Moves ranks from full hosts to emptier ones that have their files, and returns those ranks. */
   static Set<ServiceRank> plan(
       Service service, Predicate<ServiceRank> isMovable, Predicate<Host> mayReceive) {
     WarmMoves moves = new WarmMoves(service, isMovable);
