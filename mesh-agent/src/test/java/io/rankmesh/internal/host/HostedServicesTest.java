@@ -62,6 +62,7 @@ class HostedServicesTest {
                   akka.coordinated-shutdown.terminate-actor-system = off
                   akka.coordinated-shutdown.run-by-actor-system-terminate = off
                   akka.coordinated-shutdown.phases.actor-system-terminate.timeout = 1h
+                  mesh.proc.hang-timeout = 1s
                   """)
               .withFallback(TestHost.config()));
   private final TestHost host =
@@ -297,6 +298,24 @@ class HostedServicesTest {
     assertThat(steps(0)).hasSize(4);
     gate.complete(Done.getInstance());
     awaitSteps(0, "load", "start", "stop", "close", "load", "start");
+  }
+
+  @Test
+  void aHungMemberIsStillReportedWhileItIsStopped() {
+    held.add("work 0");
+    serve(0);
+    members.get(0).tell("work");
+    Waiting.until(
+        "the report of the hung member",
+        () -> {
+          host.now.updateAndGet(now -> now.plusSeconds(1));
+          return report().hung().containsKey(0);
+        });
+
+    stopProc(LONG);
+
+    awaitReport(report -> report.serving().isEmpty());
+    assertThat(report().hung()).containsKey(0);
   }
 
   @Test

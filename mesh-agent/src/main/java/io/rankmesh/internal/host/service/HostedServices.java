@@ -355,9 +355,9 @@ public final class HostedServices {
               stuck.put(rank(proc), blocked.activity());
             } else if (!(state instanceof State.Loading) && !isStopping.test(proc)) {
               serving.add(rank(proc));
-              if (state instanceof State.Hung busy) {
-                hung.put(rank(proc), busy.activity());
-              }
+            }
+            if (state instanceof State.Hung busy) {
+              hung.put(rank(proc), busy.activity());
             }
           });
       // The end of a backoff changes the report.

@@ -97,7 +97,7 @@ public record ServiceMembers(HostPool pool, WorldState world) {
 
   private Optional<WorldCause> whyHung(ProcSlot slot) {
     return slot.host()
-        .filter(any -> isServing(slot))
+        .filter(any -> slot.hasProcess())
         .flatMap(this::on)
         .map(report -> report.hung().get(slot.rank()))
         .map(

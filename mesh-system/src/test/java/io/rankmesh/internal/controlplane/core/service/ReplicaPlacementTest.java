@@ -207,6 +207,20 @@ class ReplicaPlacementTest {
   }
 
   @Test
+  void aHungReplicaIsShownAsFailingWhileARestartStopsIt() {
+    shape = Shape.parse("replica=2");
+    nodesJoin(VERSION_1, "a", "b");
+    hosts.memberHangs = (node, rank) -> rank == 0;
+    hosts.membersThatIgnoreStops = Set.of(TRAIN_0);
+    hosts.runUntilIdle();
+
+    scene.requestRestart(TRAIN_0);
+    hosts.runUntilIdle();
+
+    assertThat(shards().get(0).replicas().get(0).state()).isEqualTo(MemberState.FAILING);
+  }
+
+  @Test
   void replicasThatAllHangAreRestartedOneAfterTheOther() {
     shape = Shape.parse("replica=2");
     nodesJoin(VERSION_1, "a", "b");

@@ -335,6 +335,7 @@ public final class ServiceHosts {
     Set<Integer> serving = new HashSet<>();
     Set<Integer> failing = new HashSet<>();
     Map<Integer, String> handlers = new HashMap<>();
+    Map<Integer, String> hung = new HashMap<>();
     Set<Integer> held = new HashSet<>();
     Set<Integer> queued = new HashSet<>();
     Set<Integer> overdue = new HashSet<>();
@@ -352,7 +353,7 @@ public final class ServiceHosts {
         }
       }
       if (node.equals(blocked.get(proc))) {
-        handlers.put(rank, "handling Query");
+        (memberHangs.test(node, rank) ? hung : handlers).put(rank, "handling Query");
       } else if (hasLoaded && failsToLoad.test(node, rank)) {
         failures.add(proc);
         if (isHere) {
@@ -360,6 +361,9 @@ public final class ServiceHosts {
         }
       } else if (hasLoaded && isHere) {
         serving.add(rank);
+        if (memberHangs.test(node, rank)) {
+          hung.put(rank, "handling Query");
+        }
         layout.ranksOf(layout.shardOf(rank)).mapToObj(id::proc).forEach(failures::remove);
       } else if (hasLoaded) {
         prepared.add(rank);
@@ -385,9 +389,7 @@ public final class ServiceHosts {
         new ServiceReport.Loads(held, queued, overdue, provenHosts.contains(List.of(node, id))),
         prepared,
         serving,
-        serving.stream()
-            .filter(rank -> memberHangs.test(node, rank))
-            .collect(Collectors.toMap(rank -> rank, rank -> "handling Query")),
+        hung,
         haveMembersJustStarted && !serving.isEmpty(),
         failing,
         ranks.isEmpty()
