@@ -258,14 +258,16 @@ class AttachTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"mesh.protocol = 99", "mesh.messages = other"})
+  @Test
   @DisplayName(
-      "SY-7: an application of another version is refused, and the error has both versions")
-  void refusesAnotherVersion(String difference) {
+      "SY-7: an application of another protocol is refused, and the error has both versions")
+  void refusesAnotherVersion() {
     ActorSystem<Void> client =
         outside.client(
-            "remote", "mesh.release = 9.9.0-SNAPSHOT", "mesh.commit = abc123", difference);
+            "remote",
+            "mesh.release = 9.9.0-SNAPSHOT",
+            "mesh.commit = abc123",
+            "mesh.protocol = 99");
     MeshVersion own = MeshVersion.of(local.system().settings().config());
 
     assertThatThrownBy(() -> attach(client))

@@ -228,12 +228,8 @@ public final class Main extends RootCommand {
     public String[] getVersion() {
 
       return new String[] {
-        "mesh %s of commit %s (protocol %s, messages %s)"
-            .formatted(
-                release(),
-                BUILD.getString("commit"),
-                BUILD.getInt("protocol"),
-                BUILD.getString("messages")),
+        "mesh %s of commit %s (protocol %s)"
+            .formatted(release(), BUILD.getString("commit"), BUILD.getInt("protocol")),
         "akka " + akka.Version.current(),
         "java " + Runtime.version()
       };

@@ -55,8 +55,7 @@ class MainTest {
         .satisfiesExactly(
             line ->
                 assertThat(line)
-                    .matches(
-                        "mesh \\d+\\.\\d+\\.\\d+\\S* of commit [\\w.-]+ \\(protocol \\d+, messages \\w+\\)"),
+                    .matches("mesh \\d+\\.\\d+\\.\\d+\\S* of commit [\\w.-]+ \\(protocol \\d+\\)"),
             line -> assertThat(line).isEqualTo("akka " + akka.Version.current()),
             line -> assertThat(line).isEqualTo("java " + Runtime.version()));
     assertThat(text(err)).isEmpty();

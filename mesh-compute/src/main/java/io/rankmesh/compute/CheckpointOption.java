@@ -1,6 +1,9 @@
 package io.rankmesh.compute;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
+
 /** Disables a safety check of {@link Compute#withCheckpoints}. */
+@JsonTypeName("checkpoint-option")
 public enum CheckpointOption {
 
   /**

@@ -1,5 +1,6 @@
 package io.rankmesh.actor;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.RankSet;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,6 +86,7 @@ public interface ActorRuntime {
    *     Concurrent waits count once. Empty if this time should not be compared with that of the
    *     other members.
    */
+  @JsonTypeName("runtime.peer-progress")
   record PeerProgress(Map<String, Long> entered, List<PeerWait> waits, Optional<Duration> waited) {
     public PeerProgress {
       entered = Map.copyOf(entered);
@@ -96,6 +98,7 @@ public interface ActorRuntime {
    * A call in which an actor waits for other members of its actor mesh. Ranks are those of the
    * world.
    */
+  @JsonTypeName("runtime.peer-wait")
   sealed interface PeerWait {
     /** Returns the call as people read it, such as {@code allReduce(float[1000], SUM)}. */
     String call();
@@ -110,6 +113,7 @@ public interface ActorRuntime {
      * @param number position among the collectives of the group, from 1
      * @param members the ranks of the group
      */
+    @JsonTypeName("runtime.peer-wait.collective")
     record Collective(String group, long number, String call, RankSet members, Duration age)
         implements PeerWait {
       public Collective {
@@ -125,6 +129,7 @@ public interface ActorRuntime {
      *
      * @param peer the rank that it waits for
      */
+    @JsonTypeName("runtime.peer-wait.message")
     record Message(String call, int peer, Duration age) implements PeerWait {
       public Message {
         if (peer < 0) {

@@ -107,6 +107,17 @@ public final class ActorType<M, P> {
   }
 
   /**
+   * Returns a copy that procs find only through an {@link ActorTypeProvider}, so that the name of
+   * the defining class is not sent, and may differ between versions.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public ActorType<M, P> unqualified() {
+    return new ActorType<>("", name, messages, params, factory, stopMessage);
+  }
+
+  /**
    * Returns the name of this type, qualified by the class that defines it, such as {@code
    * com.example.Greeter#greeter}.
    *
@@ -114,7 +125,7 @@ public final class ActorType<M, P> {
    */
   @InternalApi
   public String qualifiedName() {
-    return definedBy + "#" + name;
+    return definedBy.isEmpty() ? name : definedBy + "#" + name;
   }
 
   public Class<M> messages() {

@@ -1,6 +1,7 @@
 package io.rankmesh.actor;
 
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.MeshName;
@@ -12,6 +13,7 @@ import java.util.Optional;
  * Why a message was returned to its sender, a member did not reply to an ask with a value, or a
  * member has failed. {@code toString} returns readable text.
  */
+@JsonTypeName("failure-cause")
 public sealed interface FailureCause {
   /**
    * Returns true for a proc that was stopped for a restart, move or drain, which is not a crash.
@@ -25,6 +27,7 @@ public sealed interface FailureCause {
    *
    * @param how continues a sentence about the actor, such as {@code failed: ...}
    */
+  @JsonTypeName("failure.actor-terminated")
   record ActorTerminated(String how) implements FailureCause {
     @Override
     public String toString() {
@@ -37,6 +40,7 @@ public sealed interface FailureCause {
    *
    * @param how continues a sentence about the world, such as {@code was stopped}
    */
+  @JsonTypeName("failure.world-terminated")
   record WorldTerminated(String how) implements FailureCause {
     @Override
     public String toString() {
@@ -50,6 +54,7 @@ public sealed interface FailureCause {
    *
    * @param how continues a sentence about the actor, and names the timeout
    */
+  @JsonTypeName("failure.no-reply")
   record NoReply(String how) implements FailureCause {
     @Override
     public String toString() {
@@ -63,6 +68,7 @@ public sealed interface FailureCause {
    * @param message the text of the error, or the message of its exception; empty if there is none
    * @param exceptionClass the name of the exception's class; empty for a text
    */
+  @JsonTypeName("failure.error-reply")
   record ErrorReply(String message, Optional<String> exceptionClass) implements FailureCause {
     @Override
     public String toString() {
@@ -73,6 +79,7 @@ public sealed interface FailureCause {
   }
 
   /** The reply cannot be serialized or deserialized, is too large, or has the wrong type. */
+  @JsonTypeName("failure.invalid-reply")
   record InvalidReply(String error) implements FailureCause {
     @Override
     public String toString() {
@@ -81,6 +88,7 @@ public sealed interface FailureCause {
   }
 
   /** The member has replied, but its reply could not be delivered to the caller. */
+  @JsonTypeName("failure.reply-lost")
   record ReplyLost(String why) implements FailureCause {
     @Override
     public String toString() {
@@ -92,6 +100,7 @@ public sealed interface FailureCause {
    * The destination does not exist. {@code name} is the outermost part that is missing: the world,
    * the proc, the actor or the port.
    */
+  @JsonTypeName("failure.no-such-name")
   record NoSuchName(MeshName name) implements FailureCause {
     @Override
     public String toString() {
@@ -100,6 +109,7 @@ public sealed interface FailureCause {
   }
 
   /** The actor was stopped, because its owner had sent no keepalive for this long. */
+  @JsonTypeName("failure.owner-timed-out")
   record OwnerTimedOut(ActorId actor, Duration timeout) implements FailureCause {
     /** Returns text that continues a sentence about the actor. */
     public String how() {
@@ -115,6 +125,7 @@ public sealed interface FailureCause {
   }
 
   /** The message was addressed to an earlier incarnation of the proc. */
+  @JsonTypeName("failure.stale-incarnation")
   record StaleIncarnation(Incarnation current) implements FailureCause {
     @Override
     public String toString() {
@@ -123,6 +134,7 @@ public sealed interface FailureCause {
   }
 
   /** The node of the destination is currently unreachable. */
+  @JsonTypeName("failure.node-unreachable")
   record NodeUnreachable(String node) implements FailureCause {
     @Override
     public String toString() {
@@ -131,6 +143,7 @@ public sealed interface FailureCause {
   }
 
   /** The node of the destination was removed from the cluster and will not return. */
+  @JsonTypeName("failure.node-removed")
   record NodeRemoved(String node) implements FailureCause {
     @Override
     public String toString() {
@@ -145,6 +158,7 @@ public sealed interface FailureCause {
    * @param isPlanned whether the proc was stopped for a restart, move or drain. The rank then
    *     returns, and the message can be sent again when its actor has been restarted.
    */
+  @JsonTypeName("failure.proc-lost")
   record ProcLost(ProcId proc, String how, boolean isPlanned) implements FailureCause {
 
     /** Creates the cause for an unplanned loss of a proc. */
@@ -164,6 +178,7 @@ public sealed interface FailureCause {
    *
    * @param why what the rank is waiting for, or why the message can't wait any longer
    */
+  @JsonTypeName("failure.member-unavailable")
   record MemberUnavailable(String why) implements FailureCause {
     @Override
     public String toString() {
@@ -177,6 +192,7 @@ public sealed interface FailureCause {
    *
    * @param waited how long the request had waited for its turn
    */
+  @JsonTypeName("failure.overloaded")
   record Overloaded(Duration waited) implements FailureCause {
     @Override
     public String toString() {
@@ -187,6 +203,7 @@ public sealed interface FailureCause {
   }
 
   /** The sender's ActorSystem terminated before it had sent the message. */
+  @JsonTypeName("failure.sender-terminated")
   record SenderTerminated() implements FailureCause {
     @Override
     public String toString() {
@@ -195,6 +212,7 @@ public sealed interface FailureCause {
   }
 
   /** The transfer of the message made no progress for the delivery timeout. */
+  @JsonTypeName("failure.timed-out")
   record TimedOut(Duration after) implements FailureCause {
     @Override
     public String toString() {
@@ -207,6 +225,7 @@ public sealed interface FailureCause {
    *
    * @param what the limit that was reached, with its setting
    */
+  @JsonTypeName("failure.overflow")
   record Overflow(String what) implements FailureCause {
     @Override
     public String toString() {
@@ -215,6 +234,7 @@ public sealed interface FailureCause {
   }
 
   /** The receiving process has no room for the message. It needs twice the message's size. */
+  @JsonTypeName("failure.too-large")
   record TooLarge(long sizeBytes, long heapBytes) implements FailureCause {
     @Override
     public String toString() {
@@ -224,6 +244,7 @@ public sealed interface FailureCause {
   }
 
   /** The receiver could not deserialize the message. */
+  @JsonTypeName("failure.cannot-deserialize")
   record CannotDeserialize(String error) implements FailureCause {
     @Override
     public String toString() {
@@ -237,6 +258,7 @@ public sealed interface FailureCause {
    *
    * @param loss why the link failed, if the proc of the destination is known to be lost
    */
+  @JsonTypeName("failure.unknown")
   record Unknown(Optional<ProcLost> loss) implements FailureCause {
     /** Creates the cause for a failed link whose destination proc is not known to be lost. */
     public Unknown() {
@@ -261,6 +283,18 @@ public sealed interface FailureCause {
     public String toString() {
       return loss.map(lost -> lost + " while the message").orElse("the link failed while it")
           + " was in flight; it may have been delivered";
+    }
+  }
+
+  /**
+   * A cause that a node with a newer Rankmesh has reported, and that this version does not know.
+   * The message may have been handled.
+   */
+  @JsonTypeName("failure.unrecognized")
+  record Unrecognized() implements FailureCause {
+    @Override
+    public String toString() {
+      return "has failed for a reason that only a newer Rankmesh can show";
     }
   }
 }

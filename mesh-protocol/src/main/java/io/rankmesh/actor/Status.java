@@ -1,6 +1,7 @@
 package io.rankmesh.actor;
 
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.time.Duration;
 import java.util.List;
 
@@ -8,6 +9,7 @@ import java.util.List;
  * The lifecycle stage of a resource. The stages are ordered: NotExist &lt; Initializing &lt;
  * Running &lt; Stopping &lt; Stopped &lt; Failed &lt; Timeout. Unknown is outside that order.
  */
+@JsonTypeName("status")
 public sealed interface Status {
   /**
    * Returns the position of this status in the lifecycle, for comparisons. Unknown is the lowest.
@@ -28,6 +30,7 @@ public sealed interface Status {
   }
 
   /** No resource of this name was ever created. */
+  @JsonTypeName("status.not-exist")
   record NotExist() implements Status {
     @Override
     public String toString() {
@@ -36,6 +39,7 @@ public sealed interface Status {
   }
 
   /** The resource was created, but its actor is not running yet. */
+  @JsonTypeName("status.initializing")
   record Initializing() implements Status {
     @Override
     public String toString() {
@@ -44,6 +48,7 @@ public sealed interface Status {
   }
 
   /** The actor is running. */
+  @JsonTypeName("status.running")
   record Running() implements Status {
     @Override
     public String toString() {
@@ -52,6 +57,7 @@ public sealed interface Status {
   }
 
   /** The actor was asked to stop, but has not stopped yet. */
+  @JsonTypeName("status.stopping")
   record Stopping() implements Status {
     @Override
     public String toString() {
@@ -60,6 +66,7 @@ public sealed interface Status {
   }
 
   /** The actor stopped gracefully. */
+  @JsonTypeName("status.stopped")
   record Stopped() implements Status {
     @Override
     public String toString() {
@@ -68,6 +75,7 @@ public sealed interface Status {
   }
 
   /** The actor failed or could not be started. */
+  @JsonTypeName("status.failed")
   record Failed(String reason) implements Status {
     @Override
     public String toString() {
@@ -76,6 +84,7 @@ public sealed interface Status {
   }
 
   /** No reply arrived within this time. */
+  @JsonTypeName("status.timeout")
   record Timeout(Duration after) implements Status {
     @Override
     public String toString() {
@@ -84,6 +93,7 @@ public sealed interface Status {
   }
 
   /** No status is available. */
+  @JsonTypeName("status.unknown")
   record Unknown() implements Status {
     @Override
     public String toString() {

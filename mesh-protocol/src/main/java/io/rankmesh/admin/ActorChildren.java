@@ -1,6 +1,7 @@
 package io.rankmesh.admin;
 
 import akka.annotation.ApiMayChange;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.List;
 
 /**
@@ -13,6 +14,7 @@ import java.util.List;
  *     abbreviated to {@value #MAX_NAME_LENGTH} characters
  */
 @ApiMayChange
+@JsonTypeName("actor-children")
 public record ActorChildren(int count, List<String> names) {
   /** Maximum number of names, which limits the size of messages. */
   public static final int MAX_NAMES = 20;

@@ -1,6 +1,7 @@
 package io.rankmesh.admin;
 
 import akka.annotation.ApiMayChange;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.actor.Status;
 import io.rankmesh.topology.ActorId;
 import java.time.Instant;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param children set when the actor has live children
  */
 @ApiMayChange
+@JsonTypeName("actor-info")
 public record ActorInfo(
     ActorId actor,
     String actorType,

@@ -1,5 +1,6 @@
 package io.rankmesh.admin;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.regex.Pattern;
 
 /**
@@ -10,6 +11,7 @@ import java.util.regex.Pattern;
  * @param sha256 SHA-256 hash of the content, as 64 lowercase hexadecimal digits
  * @param bytes size of the content
  */
+@JsonTypeName("code-jar")
 public record CodeJar(String name, String sha256, long bytes) {
   private static final Pattern SHA_256 = Pattern.compile("[0-9a-f]{64}");
   private static final String EMPTY =

@@ -1,6 +1,7 @@
 package io.rankmesh.admin;
 
 import akka.annotation.ApiMayChange;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 
 /**
  * How a world has ended, kept for clients that have missed the event of its stop or eviction.
@@ -10,6 +11,7 @@ import akka.annotation.ApiMayChange;
  * @param event {@link WorldEvent.Stopped} or {@link WorldEvent.Evicted}
  */
 @ApiMayChange
+@JsonTypeName("ended-world")
 public record EndedWorld(WorldSnapshot last, WorldEvent.Change event) {
 
   /** Maximum number of ended worlds that the control plane keeps, at most one for each name. */

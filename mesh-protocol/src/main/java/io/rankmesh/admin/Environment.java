@@ -2,6 +2,7 @@ package io.rankmesh.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.Labels;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,17 +15,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** How a host runs the procs of a world. */
+@JsonTypeName("environment")
 public sealed interface Environment {
   /**
    * Runs the procs inside the host's own JVM. This is cheap enough for thousands of procs, but they
    * terminate with the host's JVM.
    */
+  @JsonTypeName("environment.local")
   record Local() implements Environment {}
 
   /**
    * Runs the procs like {@link Local}, but only on hosts that have declared the world with {@code
    * Mesh.service}. Each proc runs one member of the service. Only the mesh creates such worlds.
    */
+  @JsonTypeName("environment.service")
   record Service() implements Environment {
     /** The label that the world of each service has. */
     public static final Labels LABEL = Labels.of("mesh-service", "true");
@@ -46,6 +50,7 @@ public sealed interface Environment {
    * @param procsPerJvm at least 1. The ranks of a host share a JVM if they have the same {@link
    *     #jvmOf} and start together.
    */
+  @JsonTypeName("environment.jvm")
   record Jvm(
       List<String> options,
       List<CodeJar> classPath,
@@ -116,6 +121,7 @@ public sealed interface Environment {
    *     to the control plane nodes. The program then runs in a new directory, which is deleted
    *     afterwards.
    */
+  @JsonTypeName("environment.exec")
   record Exec(
       String program,
       List<String> arguments,
@@ -187,13 +193,16 @@ public sealed interface Environment {
   }
 
   /** The condition under which a program counts as ready. */
+  @JsonTypeName("environment.ready")
   sealed interface Ready {
     /** The program is ready as soon as its process has started. */
+    @JsonTypeName("environment.ready.started")
     record Started() implements Ready {}
 
     /**
      * The program is ready when a line of its output contains a match of this regular expression.
      */
+    @JsonTypeName("environment.ready.printed")
     record Printed(String expression) implements Ready {
       /**
        * Checks the syntax of the expression.
@@ -206,6 +215,7 @@ public sealed interface Environment {
     }
 
     /** The program is ready when this TCP port of the host accepts connections. */
+    @JsonTypeName("environment.ready.listening")
     record Listening(int port) implements Ready {
       public Listening {
         if (port < 1 || port > 65535) {

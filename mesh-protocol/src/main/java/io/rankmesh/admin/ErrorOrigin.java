@@ -1,6 +1,7 @@
 package io.rankmesh.admin;
 
 import akka.annotation.ApiMayChange;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.ProcExit.Outcome;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.regex.Pattern;
  * chooses for its own errors have no effect.
  */
 @ApiMayChange
+@JsonTypeName("error-origin")
 public enum ErrorOrigin {
   /**
    * Another process has gone or does not reply, or the work was cancelled, so the error may be a

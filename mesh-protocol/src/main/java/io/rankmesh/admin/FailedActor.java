@@ -1,6 +1,7 @@
 package io.rankmesh.admin;
 
 import akka.annotation.ApiMayChange;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.ActorId;
 import java.time.Instant;
 
@@ -12,6 +13,7 @@ import java.time.Instant;
  *     later is a different actor.
  */
 @ApiMayChange
+@JsonTypeName("failed-actor")
 public record FailedActor(ActorId actor, String cause, Instant at) {
   /**
    * Returns text such as {@code train[3].trainer[0] failed: java.lang.IllegalStateException: on

@@ -2,6 +2,7 @@ package io.rankmesh.admin;
 
 import akka.annotation.ApiMayChange;
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.RankSet;
 import java.time.Instant;
 import java.util.Collection;
@@ -19,6 +20,7 @@ import java.util.stream.Collectors;
  * @param last time of the latest failure
  */
 @ApiMayChange
+@JsonTypeName("failure-group")
 public record FailureGroup(RankFailure first, RankSet ranks, Instant last) {
   /**
    * Groups identical failures. The order of the failures has no effect.

@@ -2,6 +2,7 @@ package io.rankmesh.admin;
 
 import akka.annotation.ApiMayChange;
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -19,6 +20,7 @@ import java.util.List;
  * @param finishedAt when its programs had all exited, or else when it was removed
  */
 @ApiMayChange
+@JsonTypeName("finished-world")
 public record FinishedWorld(
     String id,
     WorldSnapshot last,
@@ -74,6 +76,7 @@ public record FinishedWorld(
    *
    * @param health how the ranks have ended, without their output
    */
+  @JsonTypeName("finished-world.exit")
   public record Exit(RankSet ranks, ProcHealth health) {
 
     /** Returns text that follows the name of a rank, such as {@code exited with code 1}. */
@@ -83,6 +86,7 @@ public record FinishedWorld(
   }
 
   /** How a world has ended. */
+  @JsonTypeName("finished-world.outcome")
   public enum Outcome {
     /** All programs of the world have exited with code 0. */
     COMPLETED,

@@ -1,6 +1,7 @@
 package io.rankmesh.admin;
 
 import akka.annotation.ApiMayChange;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.RankSet;
 
@@ -10,4 +11,5 @@ import io.rankmesh.topology.RankSet;
  * @param ranks the ranks that it runs or will start
  */
 @ApiMayChange
+@JsonTypeName("host-info")
 public record HostInfo(HostId host, String node, RankSet ranks) {}

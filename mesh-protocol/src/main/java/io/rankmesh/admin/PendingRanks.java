@@ -2,6 +2,7 @@ package io.rankmesh.admin;
 
 import akka.annotation.ApiMayChange;
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.ProcId;
 import java.util.Optional;
 
@@ -19,6 +20,7 @@ import java.util.Optional;
  *     otherwise 0
  */
 @ApiMayChange
+@JsonTypeName("pending-ranks")
 public record PendingRanks(
     ProcId first,
     int count,

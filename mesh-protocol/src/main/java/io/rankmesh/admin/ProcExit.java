@@ -1,6 +1,7 @@
 package io.rankmesh.admin;
 
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.internal.settings.Addresses;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param at when the process exited or began to fail, on its host's clock; empty if it was merely
  *     stopped on request, or there was no process
  */
+@JsonTypeName("proc-exit")
 public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instant> at) {
   public ProcExit {
     stderrTail = List.copyOf(stderrTail);
@@ -87,6 +89,7 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
   }
 
   /** How the process exited. */
+  @JsonTypeName("exit.outcome")
   public sealed interface Outcome {
     /**
      * Returns the outcome for {@link Process#exitValue}. The JVM reports death by signal n as 128 +
@@ -100,6 +103,7 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
     }
 
     /** The process exited with this code. */
+    @JsonTypeName("exit.exited")
     record Exited(int code) implements Outcome {
       @Override
       public String toString() {
@@ -108,6 +112,7 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
     }
 
     /** A signal killed the process. */
+    @JsonTypeName("exit.signaled")
     record Signaled(int signal) implements Outcome {
       @Override
       public String toString() {
@@ -119,6 +124,7 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
      * A program exited with code 0 after SIGTERM while its world kept running, for example for a
      * restart. It may have written a checkpoint, but does not count as completed.
      */
+    @JsonTypeName("exit.preempted")
     record Preempted() implements Outcome {
       static final int SIGNAL = 15;
 
@@ -132,6 +138,7 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
      * The host stopped a program at most 15 s after it had printed an exception. It may have
      * handled the exception, but was probably about to exit with code 1, as Java and Python do.
      */
+    @JsonTypeName("exit.failing")
     record Failing() implements Outcome {
       @Override
       public String toString() {
@@ -145,6 +152,7 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
      * @param host the node of the host
      * @param code the exit code of the process, or 143 instead of 0
      */
+    @JsonTypeName("exit.host-shut-down")
     record HostShutDown(String host, int code) implements Outcome {
       @Override
       public String toString() {
@@ -153,6 +161,7 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
     }
 
     /** The kernel killed the process because the machine or its cgroup ran out of memory. */
+    @JsonTypeName("exit.out-of-memory")
     record OutOfMemory() implements Outcome {
       static final int SIGNAL = 9;
 
@@ -163,6 +172,7 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
     }
 
     /** The proc was started but did not join within the given time, so the host has stopped it. */
+    @JsonTypeName("exit.never-joined")
     record NeverJoined(Duration after) implements Outcome {
       @Override
       public String toString() {
@@ -173,6 +183,7 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
     }
 
     /** The process did not respond to its host for the given time, so the host killed it. */
+    @JsonTypeName("exit.unresponsive")
     record Unresponsive(Duration after) implements Outcome {
       @Override
       public String toString() {
@@ -181,6 +192,7 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
     }
 
     /** The host killed the process, because a job in it had exceeded its checkpoint timeout. */
+    @JsonTypeName("exit.hung")
     record Hung() implements Outcome {
       @Override
       public String toString() {
@@ -189,6 +201,7 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
     }
 
     /** The proc was killed so that its rank can safely be restarted on another host. */
+    @JsonTypeName("exit.lease-expired")
     record LeaseExpired() implements Outcome {
       @Override
       public String toString() {
@@ -200,6 +213,7 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
      * The proc could not be stopped inside its host's JVM. It keeps running there until the JVM
      * exits, and nothing waits for it.
      */
+    @JsonTypeName("exit.abandoned")
     record Abandoned() implements Outcome {
       @Override
       public String toString() {
@@ -208,6 +222,7 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
     }
 
     /** The proc exited so long ago that the host has discarded the details. */
+    @JsonTypeName("exit.forgotten")
     record Forgotten() implements Outcome {
       @Override
       public String toString() {
@@ -223,6 +238,7 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
      * @param isHostBroken whether that host can't start any process, so that the rank is not at
      *     fault
      */
+    @JsonTypeName("exit.not-started")
     record NotStarted(
         String error, Optional<Integer> code, Optional<String> host, boolean isHostBroken)
         implements Outcome {
@@ -246,6 +262,18 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
             + host.map(node -> " on host " + Addresses.hostAndPort(node)).orElse("")
             + ": "
             + error;
+      }
+    }
+
+    /**
+     * A failure that a node with a newer Rankmesh has reported, and that this version does not
+     * know.
+     */
+    @JsonTypeName("exit.unrecognized")
+    record Unrecognized() implements Outcome {
+      @Override
+      public String toString() {
+        return "has ended for a reason that only a newer Rankmesh can show";
       }
     }
   }

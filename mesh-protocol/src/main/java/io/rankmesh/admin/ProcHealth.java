@@ -1,6 +1,7 @@
 package io.rankmesh.admin;
 
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.internal.settings.Addresses;
@@ -11,6 +12,7 @@ import java.util.Optional;
  * The health of a proc as known to the control plane. The text form continues a sentence that
  * starts with the proc's name.
  */
+@JsonTypeName("proc-health")
 public sealed interface ProcHealth {
   /** Returns whether the proc was stopped by a restart, move or drain, which is not a failure. */
   default boolean isStoppedOnRequest() {
@@ -87,6 +89,7 @@ public sealed interface ProcHealth {
   }
 
   /** The proc has joined, and no problem is known. */
+  @JsonTypeName("health.alive")
   record Alive() implements ProcHealth {
     @Override
     public String toString() {
@@ -100,6 +103,7 @@ public sealed interface ProcHealth {
    * @param host the node of the proc's host, if the host is the cause; empty if only the proc is
    *     affected
    */
+  @JsonTypeName("health.unreachable")
   record Unreachable(Optional<String> host) implements ProcHealth {
     /** Creates the health of a proc whose host is not the cause. */
     public Unreachable() {
@@ -121,6 +125,7 @@ public sealed interface ProcHealth {
    *     affected
    * @param wasSilent whether the mesh has waited for the node, rather than learned of its exit
    */
+  @JsonTypeName("health.expired")
   record Expired(Optional<String> host, boolean wasSilent) implements ProcHealth {
     /** Creates the health of a proc whose node has exited. */
     public Expired(Optional<String> host) {
@@ -146,6 +151,7 @@ public sealed interface ProcHealth {
    * Either all ranks restart because another rank has failed, or the client missed the loss while
    * the control plane was unreachable.
    */
+  @JsonTypeName("health.superseded")
   record Superseded() implements ProcHealth {
     @Override
     public String toString() {
@@ -154,6 +160,7 @@ public sealed interface ProcHealth {
   }
 
   /** The control plane has given up waiting for the proc, for the given reason. */
+  @JsonTypeName("health.connection-failure")
   record ConnectionFailure(String why) implements ProcHealth {
     @Override
     public String toString() {
@@ -162,6 +169,7 @@ public sealed interface ProcHealth {
   }
 
   /** The program of the proc has exited with code 0, which is not a failure. */
+  @JsonTypeName("health.completed")
   record Completed() implements ProcHealth {
     @Override
     public String toString() {
@@ -170,6 +178,7 @@ public sealed interface ProcHealth {
   }
 
   /** The proc was stopped on request and is being restarted, on this host or another one. */
+  @JsonTypeName("health.restarting")
   record Restarting() implements ProcHealth {
     @Override
     public String toString() {
@@ -185,6 +194,7 @@ public sealed interface ProcHealth {
    * was already unhealthy after a failure. Then the loss is reported, because it may be the root
    * cause.
    */
+  @JsonTypeName("health.stopped")
   record Stopped() implements ProcHealth {
     @Override
     public String toString() {
@@ -193,6 +203,7 @@ public sealed interface ProcHealth {
   }
 
   /** The process of the proc has exited. */
+  @JsonTypeName("health.exited")
   record Exited(ProcExit exit) implements ProcHealth {
     @Override
     public String toString() {

@@ -2,6 +2,7 @@ package io.rankmesh.admin;
 
 import akka.annotation.ApiMayChange;
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
@@ -23,6 +24,7 @@ import java.util.Optional;
  *     started
  */
 @ApiMayChange
+@JsonTypeName("proc-info")
 public record ProcInfo(
     ProcId proc,
     Incarnation incarnation,

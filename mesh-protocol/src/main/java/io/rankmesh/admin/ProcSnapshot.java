@@ -2,6 +2,7 @@ package io.rankmesh.admin;
 
 import akka.actor.DeadLetterSuppression;
 import akka.annotation.ApiMayChange;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;
@@ -19,6 +20,7 @@ import java.util.List;
  *     {@value #MAX_ACTORS}
  */
 @ApiMayChange
+@JsonTypeName("proc-snapshot")
 public record ProcSnapshot(
     ProcId proc,
     Incarnation incarnation,

@@ -2,6 +2,7 @@ package io.rankmesh.admin;
 
 import akka.annotation.ApiMayChange;
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.topology.ActorId;
@@ -23,6 +24,7 @@ import java.util.regex.Pattern;
  * @param pid the process ID; 0 if unknown
  */
 @ApiMayChange
+@JsonTypeName("rank-failure")
 public record RankFailure(
     ProcId proc,
     Instant at,

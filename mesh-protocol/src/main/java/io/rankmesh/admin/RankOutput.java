@@ -1,5 +1,6 @@
 package io.rankmesh.admin;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.ProcId;
 import java.util.Arrays;
 import java.util.Objects;
@@ -8,10 +9,12 @@ import java.util.Objects;
  * An event in the output of a rank. The events of one stream arrive in order: its {@link Bytes},
  * then its {@link End}. A rank that is restarted has new streams, with a higher incarnation number.
  */
+@JsonTypeName("rank-output")
 public sealed interface RankOutput {
   ProcId proc();
 
   /** One of the two output streams of a process. */
+  @JsonTypeName("rank-output.stream")
   enum Stream {
     STDOUT,
     STDERR
@@ -24,6 +27,7 @@ public sealed interface RankOutput {
    * @param offset the position of the first byte in its stream, counted from 0
    * @param bytes never empty; the receiver owns the array
    */
+  @JsonTypeName("rank-output.bytes")
   record Bytes(ProcId proc, long incarnation, Stream stream, long offset, byte[] bytes)
       implements RankOutput {
     @Override
@@ -43,6 +47,7 @@ public sealed interface RankOutput {
   }
 
   /** No more bytes of this stream follow. */
+  @JsonTypeName("rank-output.end")
   record End(ProcId proc, long incarnation, Stream stream) implements RankOutput {}
 
   /**
@@ -50,6 +55,7 @@ public sealed interface RankOutput {
    *
    * @param why what is missing and why, without the name of the rank
    */
+  @JsonTypeName("rank-output.lost")
   record Lost(ProcId proc, String why) implements RankOutput {}
 
   /**
@@ -57,5 +63,6 @@ public sealed interface RankOutput {
    *
    * @param node the address of the host whose JVM and streams it shares
    */
+  @JsonTypeName("rank-output.in-host")
   record InHost(ProcId proc, String node) implements RankOutput {}
 }

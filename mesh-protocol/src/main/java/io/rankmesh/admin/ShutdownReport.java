@@ -1,6 +1,7 @@
 package io.rankmesh.admin;
 
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.WorldId;
@@ -18,6 +19,7 @@ import java.util.function.Function;
  * @param unresponsive procs and hosts that did not reply, and members of services that ignore an
  *     interrupt; they may still be running
  */
+@JsonTypeName("shutdown-report")
 public record ShutdownReport(
     List<WorldId> worlds,
     List<MeshName> stopped,

@@ -1,6 +1,9 @@
 package io.rankmesh.admin;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
+
 /** A signal that can be sent to ranks. LOCAL procs ignore all but {@link #KILL}. */
+@JsonTypeName("signal")
 public enum Signal {
   /**
    * SIGUSR1 for the rank's own process, but not for its children. A JVM proc ignores it unless its

@@ -1,6 +1,7 @@
 package io.rankmesh.admin;
 
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldRef;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param worldLabels labels that the world must have
  * @param procLabels labels that the proc must have
  */
+@JsonTypeName("snapshot-filter")
 public record SnapshotFilter(
     List<WorldId> worlds, Optional<WorldUid> uid, Labels worldLabels, Labels procLabels) {
   public SnapshotFilter {

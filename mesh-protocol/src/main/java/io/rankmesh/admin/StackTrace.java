@@ -3,6 +3,7 @@ package io.rankmesh.admin;
 import akka.Done;
 import akka.annotation.ApiMayChange;
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
  *     shop.Trainer.load(Trainer.java:88)} or {@code load(train.py:88)}
  */
 @ApiMayChange
+@JsonTypeName("stack-trace")
 public record StackTrace(String error, Optional<String> frame) {
   /** Maximum length of an error in characters, because a world may have many failures. */
   private static final int MAX_ERROR = 300;

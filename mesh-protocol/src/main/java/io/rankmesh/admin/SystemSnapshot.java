@@ -2,6 +2,7 @@ package io.rankmesh.admin;
 
 import akka.actor.DeadLetterSuppression;
 import akka.annotation.ApiMayChange;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.actor.MeshSerializable;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import java.util.Optional;
  *     included in the state of a subscription, and when the filter has a uid.
  */
 @ApiMayChange
+@JsonTypeName("system-snapshot")
 public record SystemSnapshot(
     List<WorldSnapshot> worlds,
     List<String> idleHosts,

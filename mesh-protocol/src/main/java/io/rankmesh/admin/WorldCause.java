@@ -2,6 +2,7 @@ package io.rankmesh.admin;
 
 import akka.annotation.ApiMayChange;
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.service.WaitReason;
@@ -14,6 +15,7 @@ import java.util.Optional;
 
 /** Why a world is waiting, is not LIVE or has ended, other than a {@link RankFailure}. */
 @ApiMayChange
+@JsonTypeName("world-cause")
 public sealed interface WorldCause {
 
   /**
@@ -21,6 +23,7 @@ public sealed interface WorldCause {
    *
    * @param reasons the distinct reasons of its deaths
    */
+  @JsonTypeName("world-cause.rank-restart-limit")
   record RankRestartLimit(ProcId proc, int deaths, List<String> reasons) implements WorldCause {
     @Override
     public String toString() {
@@ -34,6 +37,7 @@ public sealed interface WorldCause {
    *
    * @param reasons the distinct reasons of the restarts
    */
+  @JsonTypeName("world-cause.world-restart-limit")
   record WorldRestartLimit(WorldId world, List<String> reasons) implements WorldCause {
     @Override
     public String toString() {
@@ -48,6 +52,7 @@ public sealed interface WorldCause {
    * @param death how its previous incarnation has died, if it has
    * @param activity its phase, such as {@code waiting for a host}
    */
+  @JsonTypeName("world-cause.not-joined")
   record NotJoined(ProcId proc, boolean wasStarted, Optional<String> death, String activity)
       implements WorldCause {
     @Override
@@ -69,6 +74,7 @@ public sealed interface WorldCause {
    * @param limit the silence after which a standalone mesh counts the ranks of a host as lost
    * @param longestLimit that time if the hosts may have extended their leases
    */
+  @JsonTypeName("world-cause.silent-hosts")
   record SilentHosts(List<String> nodes, int count, Duration limit, Duration longestLimit)
       implements WorldCause {
     public SilentHosts {
@@ -114,6 +120,7 @@ public sealed interface WorldCause {
    *
    * @param error why it can't start processes, with the remedy
    */
+  @JsonTypeName("world-cause.broken-host")
   record BrokenHost(String node, String error) implements WorldCause {
     @Override
     public String toString() {
@@ -126,6 +133,7 @@ public sealed interface WorldCause {
    *
    * @param isAhead whether their members still run on other hosts meanwhile
    */
+  @JsonTypeName("world-cause.loading")
   record Loading(String node, RankSet ranks, boolean isAhead) implements WorldCause {
     @Override
     public String toString() {
@@ -141,6 +149,7 @@ public sealed interface WorldCause {
    *
    * @param node the node that they wait for, if the reason concerns one
    */
+  @JsonTypeName("world-cause.move-delayed")
   record MoveDelayed(RankSet ranks, WaitReason reason, Optional<String> node)
       implements WorldCause {
 
@@ -166,6 +175,7 @@ public sealed interface WorldCause {
    * @param isTemporary whether they will get a place without any change of the cluster, so that
    *     requests wait for them. Otherwise requests fail at once.
    */
+  @JsonTypeName("world-cause.unplaced")
   record Unplaced(RankSet ranks, WaitReason reason, boolean isTemporary) implements WorldCause {
     @Override
     public String toString() {
@@ -175,6 +185,7 @@ public sealed interface WorldCause {
   }
 
   /** A host has failed to prepare or start ranks of a service. They may be serving elsewhere. */
+  @JsonTypeName("world-cause.cannot-start")
   record CannotStart(String node, RankSet ranks, String error) implements WorldCause {
     @Override
     public String toString() {
@@ -189,6 +200,7 @@ public sealed interface WorldCause {
    *
    * @param activity the handler in which the member is blocked
    */
+  @JsonTypeName("world-cause.cannot-stop")
   record CannotStop(String node, ProcId proc, String activity) implements WorldCause {
     @Override
     public String toString() {
@@ -203,6 +215,7 @@ public sealed interface WorldCause {
    *
    * @param activity that call, as it was when the timeout expired
    */
+  @JsonTypeName("world-cause.member-hangs")
   record MemberHangs(String node, ProcId proc, String activity) implements WorldCause {
     @Override
     public String toString() {
@@ -212,6 +225,7 @@ public sealed interface WorldCause {
   }
 
   /** A placeholder for the causes that were omitted from a long list. */
+  @JsonTypeName("world-cause.omitted")
   record Omitted(int count) implements WorldCause {
     @Override
     public String toString() {
@@ -224,6 +238,7 @@ public sealed interface WorldCause {
    *
    * @param how how the creator was lost, such as {@code has terminated}
    */
+  @JsonTypeName("world-cause.creator-lost")
   record CreatorLost(String node, String how) implements WorldCause {
     @Override
     public String toString() {
@@ -236,6 +251,7 @@ public sealed interface WorldCause {
    *
    * @param message the error message, truncated to its first line and to 1,000 characters
    */
+  @JsonTypeName("world-cause.job-failed")
   record JobFailed(String message) implements WorldCause {
     private static final int MAX_LENGTH = 1000;
 
@@ -247,6 +263,17 @@ public sealed interface WorldCause {
     @Override
     public String toString() {
       return message;
+    }
+  }
+
+  /**
+   * A cause that a node with a newer Rankmesh has reported, and that this version does not know.
+   */
+  @JsonTypeName("world-cause.unrecognized")
+  record Unrecognized() implements WorldCause {
+    @Override
+    public String toString() {
+      return "there is a cause that only a newer Rankmesh can show";
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.rankmesh.admin;
 
 import akka.actor.DeadLetterSuppression;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
@@ -13,6 +14,7 @@ import java.util.Optional;
 /** An event in the lifecycle of a world. */
 public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppression {
   /** A change of one world. The text form is a message for logs. */
+  @JsonTypeName("event.change")
   sealed interface Change extends WorldEvent {
     WorldId world();
   }
@@ -24,9 +26,11 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
   }
 
   /** The state at the time of the subscription; always the first event. */
+  @JsonTypeName("event.current")
   record Current(SystemSnapshot snapshot) implements WorldEvent {}
 
   /** A world was created. */
+  @JsonTypeName("event.created")
   record Created(WorldId world, WorldUid uid, Shape shape) implements Change {
     @Override
     public String toString() {
@@ -39,6 +43,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
    *
    * @param host the node of its host, if the proc has a node of its own and the host is known
    */
+  @JsonTypeName("event.proc-joined")
   record ProcJoined(
       ProcId proc,
       Incarnation incarnation,
@@ -64,6 +69,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
    * ProcReachable}, {@link ProcLost} or {@link ProcCompleted} follows, unless its world is stopped
    * or evicted first.
    */
+  @JsonTypeName("event.proc-unreachable")
   record ProcUnreachable(ProcId proc, ProcHealth health) implements Change {
     @Override
     public WorldId world() {
@@ -77,6 +83,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
   }
 
   /** A rank that was unreachable responds again. */
+  @JsonTypeName("event.proc-reachable")
   record ProcReachable(ProcId proc) implements Change {
     @Override
     public WorldId world() {
@@ -90,6 +97,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
   }
 
   /** The process of a rank is gone for good. Only a restart brings the rank back. */
+  @JsonTypeName("event.proc-lost")
   record ProcLost(ProcId proc, ProcHealth health) implements Change {
     @Override
     public WorldId world() {
@@ -103,6 +111,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
   }
 
   /** The program of a rank has exited with code 0. */
+  @JsonTypeName("event.proc-completed")
   record ProcCompleted(ProcId proc) implements Change {
     @Override
     public WorldId world() {
@@ -121,6 +130,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
    *
    * @param warning completes a sentence that begins with the proc
    */
+  @JsonTypeName("event.proc-warning")
   record ProcWarning(ProcId proc, String warning) implements Change {
     @Override
     public WorldId world() {
@@ -141,6 +151,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
    *
    * @param checkpoint names the checkpoint, for example by its path
    */
+  @JsonTypeName("event.checkpointed")
   record Checkpointed(ProcId proc, String checkpoint) implements Change {
     @Override
     public WorldId world() {
@@ -154,6 +165,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
   }
 
   /** An actor has failed. Sent once per failure, regardless of the state of the world. */
+  @JsonTypeName("event.actor-failed")
   record ActorFailed(FailedActor failed) implements Change {
     @Override
     public WorldId world() {
@@ -167,6 +179,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
   }
 
   /** All procs of the world have joined and are healthy. */
+  @JsonTypeName("event.live")
   record Live(WorldId world) implements Change {
     @Override
     public String toString() {
@@ -175,6 +188,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
   }
 
   /** All members of a service serve, but some of its replicas have no place. */
+  @JsonTypeName("event.degraded")
   record Degraded(WorldId world, WorldProblems causes) implements Change {
     @Override
     public String toString() {
@@ -186,6 +200,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
    * A restart, move or drain has begun to stop or start ranks of a LIVE world. This is not a
    * failure.
    */
+  @JsonTypeName("event.updating")
   record Updating(WorldId world) implements Change {
     @Override
     public String toString() {
@@ -196,6 +211,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
   /**
    * A rank is unreachable, or a rank or an actor has failed, in a world that was LIVE or UPDATING.
    */
+  @JsonTypeName("event.unhealthy")
   record Unhealthy(WorldId world, WorldProblems causes) implements WithCauses {
 
     @Override
@@ -205,6 +221,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
   }
 
   /** A world stays UNHEALTHY, but its failures have changed, and perhaps their first cause. */
+  @JsonTypeName("event.causes-changed")
   record CausesChanged(WorldId world, WorldProblems causes) implements WithCauses {
     @Override
     public String toString() {
@@ -213,6 +230,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
   }
 
   /** The programs of all ranks have exited with code 0. */
+  @JsonTypeName("event.completed")
   record Completed(WorldId world) implements Change {
     @Override
     public String toString() {
@@ -221,6 +239,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
   }
 
   /** The programs of all ranks have exited, at least one of them with a failure. */
+  @JsonTypeName("event.failed")
   record Failed(WorldId world, WorldProblems causes) implements WithCauses {
 
     @Override
@@ -233,6 +252,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
    * The world was stopped and removed. A subscriber that has missed an eviction gets this event
    * too, if the control plane has failed over since.
    */
+  @JsonTypeName("event.stopped")
   record Stopped(WorldId world, WorldProblems causes) implements WithCauses {
     /** Creates the event for a world without known failures. */
     public Stopped(WorldId world) {
@@ -249,6 +269,7 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
    * The world was removed: it did not recover in time, exceeded its restart limit, or lost its
    * creator.
    */
+  @JsonTypeName("event.evicted")
   record Evicted(WorldId world, WorldProblems causes) implements WithCauses {
 
     @Override

@@ -2,6 +2,7 @@ package io.rankmesh.admin;
 
 import akka.annotation.ApiMayChange;
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  * @param others the causes that are not failures of ranks
  */
 @ApiMayChange
+@JsonTypeName("world-problems")
 public record WorldProblems(
     List<Problem> problems,
     int omitted,
@@ -55,6 +57,7 @@ public record WorldProblems(
    * @param used number of restarts so far
    * @param max maximum number of restarts within {@code window}
    */
+  @JsonTypeName("world-problems.restarts")
   public record Restarts(int used, int max, Duration window) {}
 
   public static WorldProblems none() {
@@ -133,6 +136,7 @@ public record WorldProblems(
    * @param cause the ranks that failed on their own
    * @param followed the failures that the cause probably triggered, in chronological order
    */
+  @JsonTypeName("world-problems.problem")
   public record Problem(FailureGroup cause, List<FailureGroup> followed) {
     public Problem {
       followed = List.copyOf(followed);

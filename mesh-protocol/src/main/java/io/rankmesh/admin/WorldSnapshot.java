@@ -2,6 +2,7 @@ package io.rankmesh.admin;
 
 import akka.annotation.ApiMayChange;
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.service.ServiceNode;
 import io.rankmesh.service.ServiceStatus;
 import io.rankmesh.topology.Labels;
@@ -32,6 +33,7 @@ import java.util.Optional;
  * @param isStopping whether it is being stopped or evicted. It keeps its status meanwhile.
  */
 @ApiMayChange
+@JsonTypeName("world-snapshot")
 public record WorldSnapshot(
     WorldId world,
     WorldUid uid,

@@ -1,10 +1,13 @@
 package io.rankmesh.admin;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.time.Instant;
 
 /** The status of a world. */
+@JsonTypeName("world-status")
 public sealed interface WorldStatus {
   /** Hosts or procs have joined, but the world has not been created yet. */
+  @JsonTypeName("world-status.awaiting-creation")
   record AwaitingCreation() implements WorldStatus {
     @Override
     public String toString() {
@@ -13,6 +16,7 @@ public sealed interface WorldStatus {
   }
 
   /** All procs of the world have joined and are healthy. In a service, all members serve. */
+  @JsonTypeName("world-status.live")
   record Live() implements WorldStatus {
     @Override
     public String toString() {
@@ -24,6 +28,7 @@ public sealed interface WorldStatus {
    * Ranks are stopping or starting for a restart, move or drain, and nothing has failed since the
    * world was LIVE.
    */
+  @JsonTypeName("world-status.updating")
   record Updating() implements WorldStatus {
     @Override
     public String toString() {
@@ -35,6 +40,7 @@ public sealed interface WorldStatus {
    * A service runs fewer replicas than it declares, because the others have no place, or wait for
    * their nodes to return. Each shard has a replica, and all members serve.
    */
+  @JsonTypeName("world-status.degraded")
   record Degraded() implements WorldStatus {
     @Override
     public String toString() {
@@ -51,6 +57,7 @@ public sealed interface WorldStatus {
   }
 
   /** The programs of all ranks have exited with code 0. */
+  @JsonTypeName("world-status.completed")
   record Completed() implements WorldStatus {
     @Override
     public String toString() {
@@ -59,6 +66,7 @@ public sealed interface WorldStatus {
   }
 
   /** The programs of all ranks have exited, at least one of them with a failure. */
+  @JsonTypeName("world-status.failed")
   record Failed() implements WorldStatus {
     @Override
     public String toString() {
@@ -72,6 +80,7 @@ public sealed interface WorldStatus {
   }
 
   /** Procs are missing or unhealthy since the given time. */
+  @JsonTypeName("world-status.unhealthy")
   record Unhealthy(Instant since) implements WorldStatus {
     @Override
     public String toString() {

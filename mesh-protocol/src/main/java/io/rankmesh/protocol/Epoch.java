@@ -2,6 +2,7 @@ package io.rankmesh.protocol;
 
 import akka.annotation.InternalApi;
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Comparator;
 
@@ -11,6 +12,7 @@ import java.util.Comparator;
  * <p>Hosts and procs reject an epoch that is older than the newest one they have seen. A control
  * plane that was paused and replaced therefore cannot issue commands when it resumes.
  */
+@JsonTypeName("epoch")
 public record Epoch(@JsonValue long value) implements Comparable<Epoch> {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public Epoch {
@@ -37,6 +39,7 @@ public record Epoch(@JsonValue long value) implements Comparable<Epoch> {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("epoch.record-version")
   public record RecordVersion(Epoch epoch, long revision) implements Comparable<RecordVersion> {
     private static final Comparator<RecordVersion> ORDER =
         Comparator.comparing(RecordVersion::epoch).thenComparingLong(RecordVersion::revision);

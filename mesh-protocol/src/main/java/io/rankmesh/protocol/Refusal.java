@@ -1,5 +1,7 @@
 package io.rankmesh.protocol;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
+
 /**
  * An expected rejection of a request: what was refused, why, and what the caller can do next.
  *
@@ -7,6 +9,7 @@ package io.rankmesh.protocol;
  * @param reason the reason, in one clause
  * @param next what the caller can do about it, as an imperative clause
  */
+@JsonTypeName("refusal")
 public record Refusal(String subject, String reason, String next) {
   /** Returns one line, as shown to users. */
   @Override

@@ -1,6 +1,7 @@
 package io.rankmesh.service;
 
 import akka.annotation.ApiMayChange;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.Optional;
 
 /**
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param whyNotReady what the service still needs before the node is ready; empty if nothing
  */
 @ApiMayChange
+@JsonTypeName("service-node")
 public record ServiceNode(
     String node,
     Optional<String> zone,

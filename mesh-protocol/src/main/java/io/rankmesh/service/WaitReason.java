@@ -2,6 +2,8 @@ package io.rankmesh.service;
 
 import akka.annotation.ApiMayChange;
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.internal.settings.Addresses;
 import java.util.Optional;
 
@@ -10,6 +12,7 @@ import java.util.Optional;
  * stands for one rule of the control plane.
  */
 @ApiMayChange
+@JsonTypeName("wait-reason")
 public enum WaitReason {
   /** No other node that has declared the service is reachable and staying in the cluster. */
   NO_HOST("no other host is available; start a node that declares the service"),
@@ -45,7 +48,10 @@ public enum WaitReason {
   /** The ranks are the only ones that serve their shards. */
   LAST_REPLICA("another replica of the shard must serve first"),
   /** The node has not answered the check that precedes each planned stop. */
-  UNCONFIRMED("%s has not yet confirmed its state");
+  UNCONFIRMED("%s has not yet confirmed its state"),
+  /** The control plane has a newer Rankmesh, with a rule that this version does not know. */
+  @JsonEnumDefaultValue
+  UNRECOGNIZED("of a rule that only a newer Rankmesh can show");
 
   private final String text;
 

@@ -3,6 +3,7 @@ package io.rankmesh.topology;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Optional;
 
@@ -10,6 +11,7 @@ import java.util.Optional;
  * The name of one actor on a proc, such as {@code train[3].trainer[0]}. Pid 0 is the root actor;
  * other pids are its children.
  */
+@JsonTypeName("actor-id")
 public record ActorId(ProcId owner, String name, int pid) implements MeshName {
   public ActorId {
     requireNonNull(owner, "owner");

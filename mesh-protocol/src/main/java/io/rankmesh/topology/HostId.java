@@ -3,12 +3,14 @@ package io.rankmesh.topology;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * The name of one host of a world, such as {@code hosttrain[0]} for host 0 of {@code train}. Hosts
  * are named like the procs of a separate {@linkplain WorldId#hostWorld host world}.
  */
+@JsonTypeName("host-id")
 public record HostId(ProcId proc) implements Comparable<HostId> {
   public HostId {
     if (!requireNonNull(proc, "proc").world().servesAWorld()) {

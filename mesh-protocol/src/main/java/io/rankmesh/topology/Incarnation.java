@@ -1,5 +1,7 @@
 package io.rankmesh.topology;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
+
 /**
  * Identifies one incarnation of a proc. It distinguishes a restarted proc from its predecessor,
  * even when rank, host and port are the same.
@@ -8,6 +10,7 @@ package io.rankmesh.topology;
  *     plane assigns it in SpawnProc. A host uses its start time in epoch milliseconds.
  * @param nodeUid the unique id that Akka assigned to the proc's actor system
  */
+@JsonTypeName("incarnation")
 public record Incarnation(long number, long nodeUid) {
   public Incarnation {
     if (number < 0) {

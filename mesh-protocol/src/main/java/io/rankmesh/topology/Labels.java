@@ -3,6 +3,7 @@ package io.rankmesh.topology;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Collections;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
  * Immutable name/value pairs: labels of a world or proc, by which snapshots can be filtered, or
  * headers of a message.
  */
+@JsonTypeName("labels")
 public record Labels(@JsonValue Map<String, String> entries) {
   private static final Labels NONE = new Labels(Map.of());
 

@@ -1,6 +1,7 @@
 package io.rankmesh.topology;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -10,6 +11,7 @@ import java.util.Optional;
  * <p>Names are ordered by world, rank (as a number), actor name, pid and port. A name sorts before
  * the names that it contains.
  */
+@JsonTypeName("mesh-name")
 public sealed interface MeshName extends Comparable<MeshName>
     permits WorldId, ProcId, ActorId, PortId {
 

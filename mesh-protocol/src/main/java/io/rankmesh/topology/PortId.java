@@ -3,6 +3,7 @@ package io.rankmesh.topology;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Optional;
 
@@ -13,6 +14,7 @@ import java.util.Optional;
  * @param index {@value #INBOX} for messages of the actor's own type; larger for ports that the
  *     actor has opened
  */
+@JsonTypeName("port-id")
 public record PortId(ActorId owner, long index) implements MeshName {
   /** The index of the port that every actor has. */
   public static final long INBOX = 0;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import akka.annotation.InternalApi;
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.OptionalInt;
 
@@ -13,6 +14,7 @@ import java.util.OptionalInt;
  *
  * <p>Two incarnations of a proc never have the same address, even when host and port are the same.
  */
+@JsonTypeName("proc-address")
 public record ProcAddress(@JsonValue String reference) {
   /**
    * Name of the agent of a JVM proc, a system actor. Further procs of its JVM add a suffix.

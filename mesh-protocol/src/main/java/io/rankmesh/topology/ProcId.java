@@ -1,10 +1,12 @@
 package io.rankmesh.topology;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Optional;
 
 /** The name of one proc: a rank of a world, such as {@code train[3]}. */
+@JsonTypeName("proc-id")
 public record ProcId(WorldId world, Rank rank) implements MeshName {
   /**
    * Parses a name such as {@code train[3]}.

@@ -1,6 +1,7 @@
 package io.rankmesh.topology;
 
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 
 /**
  * Identifies an incarnation of a proc by its incarnation number, as in a request to start it.
@@ -8,6 +9,7 @@ import akka.annotation.InternalApi;
  * @param incarnation the {@linkplain Incarnation#number incarnation number}; larger than that of
  *     any earlier incarnation of the proc
  */
+@JsonTypeName("proc-incarnation")
 public record ProcIncarnation(ProcId id, long incarnation) {
   /**
    * Returns the name of the agent's actor inside a host. The name is unique, even when a rank is

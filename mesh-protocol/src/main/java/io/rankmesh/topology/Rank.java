@@ -1,9 +1,11 @@
 package io.rankmesh.topology;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /** The position of a proc in its world. A world of n procs has the ranks 0..n-1. */
+@JsonTypeName("rank")
 public record Rank(@JsonValue int value) implements Comparable<Rank> {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public Rank {

@@ -1,6 +1,7 @@
 package io.rankmesh.topology;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +17,7 @@ import java.util.stream.IntStream;
  *     then the number that are, and so on. The list has an even length. All lengths except the
  *     first are at least 1.
  */
+@JsonTypeName("rank-set")
 public record RankSet(@JsonValue List<Integer> runs) {
   private static final RankSet NONE = new RankSet(List.of());
 

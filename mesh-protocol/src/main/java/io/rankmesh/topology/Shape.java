@@ -3,6 +3,7 @@ package io.rankmesh.topology;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.zip.CRC32;
  * <p>Ranks are numbered in row-major order: the last dimension varies fastest. {@link #unknown()}
  * is the shape of a world that hosts or procs have joined before it was created. It has no size.
  */
+@JsonTypeName("shape")
 public final class Shape {
   private static final String UNKNOWN_TEXT = "unknown";
   private static final Shape UNKNOWN = new Shape(List.of());

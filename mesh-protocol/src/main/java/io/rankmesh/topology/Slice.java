@@ -3,6 +3,7 @@ package io.rankmesh.topology;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.rankmesh.topology.Shape.Dimension;
 import java.util.Arrays;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Conversions between ranks and base ranks do not allocate.
  */
+@JsonTypeName("slice")
 public final class Slice {
   private final Shape base;
   private final Shape shape;

@@ -3,6 +3,7 @@ package io.rankmesh.topology;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.OptionalInt;
 
@@ -12,6 +13,7 @@ import java.util.OptionalInt;
  *
  * @param selections the text between the brackets: empty, a rank, or selections by dimension
  */
+@JsonTypeName("slice-name")
 public record SliceName(WorldId world, String selections) {
   /**
    * Checks the syntax of {@code selections}.

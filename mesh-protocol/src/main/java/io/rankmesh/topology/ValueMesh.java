@@ -3,6 +3,7 @@ package io.rankmesh.topology;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,6 +131,7 @@ public record ValueMesh<T>(@JsonValue List<Run<T>> runs) {
    * @param start first rank, from 0
    * @param end last rank plus 1; greater than {@code start}
    */
+  @JsonTypeName("value-mesh.run")
   public record Run<T>(int start, int end, T value) {
     public Run {
       if (start < 0 || end <= start) {

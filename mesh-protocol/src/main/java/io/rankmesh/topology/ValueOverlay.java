@@ -1,6 +1,7 @@
 package io.rankmesh.topology;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.rankmesh.topology.ValueMesh.Run;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Optional;
  * Values for some ranks of a mesh, such as the part that one proc or host reports. Overlays can be
  * merged.
  */
+@JsonTypeName("value-overlay")
 public record ValueOverlay<T>(@JsonValue List<Run<T>> runs) {
   /**
    * Creates an overlay from runs in ascending order; equal neighbours are merged.

@@ -1,6 +1,7 @@
 package io.rankmesh.topology;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
@@ -10,6 +11,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
  * <p>Names match {@code [A-Za-z_][A-Za-z0-9_-]*}. The names {@code system} and {@code user} are
  * reserved, and so are names that start with {@code host}, which denote host worlds.
  */
+@JsonTypeName("world-id")
 public record WorldId(@JsonValue String name) implements MeshName {
   /** The world of the control plane. */
   public static final WorldId SYSTEM = new WorldId("system");

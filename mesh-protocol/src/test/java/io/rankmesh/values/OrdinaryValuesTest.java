@@ -15,7 +15,6 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Status;
-import io.rankmesh.admin.Signal;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.MeshName;
@@ -112,7 +111,6 @@ class OrdinaryValuesTest {
         -0.0,
         "",
         "gr\u00fc\u00df \ud83d\ude00",
-        Signal.values()[0],
         Colour.RED,
         Colour.GREEN,
         new Point(1, 2),
@@ -322,7 +320,7 @@ class OrdinaryValuesTest {
         Arguments.of(new Box<>(1L), "the field content of"),
         Arguments.of(new Numbers(Map.of()), "the field byName of"),
         Arguments.of(new Failed(new IllegalStateException()), "would lose its class"),
-        Arguments.of(new Ambiguous(new Same()), "the same simple name"),
+        Arguments.of(new Ambiguous(new Same()), "the same name"),
         Arguments.of("a\ud83db", "surrogate"),
         Arguments.of(new Task(() -> {}), "contains a lambda"),
         Arguments.of(new Grid(List.of(Map.of(new Point(1, 2), ""))), "the field layers of"),

@@ -3,6 +3,7 @@ package io.rankmesh.internal.host;
 import akka.Done;
 import akka.actor.DeadLetterSuppression;
 import akka.remote.PriorityMessage;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.internal.host.service.ServiceEvent;
 import io.rankmesh.internal.subprocess.ChildProcess;
@@ -86,6 +87,7 @@ public sealed interface HostAgentCommand extends DeadLetterSuppression {
    * stream, as it does with the heartbeats of Akka Cluster, so that user messages can neither delay
    * nor displace it.
    */
+  @JsonTypeName("host.heartbeat")
   record Heartbeat(ProcIncarnation proc)
       implements HostAgentCommand, ProtocolMessage, PriorityMessage {}
 

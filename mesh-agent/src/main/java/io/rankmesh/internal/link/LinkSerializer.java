@@ -52,8 +52,8 @@ import java.util.function.Function;
  * Serializes the frames and acks of links. Payloads are copied once, between their array and
  * Artery's buffer.
  *
- * <p>A later version of a frame or ack has another manifest, so that older nodes reject the message
- * and report the mismatch.
+ * <p>The format is frozen, because nodes of other versions read it. New data belongs in the labels
+ * of the headers. Another format would need another manifest, which older nodes refuse.
  */
 public final class LinkSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer {

@@ -260,7 +260,8 @@ class LinkSerializerTest {
 
     assertThat(messages().map(serializer::manifest).distinct()).containsExactly("F4", "A4");
     assertThat(Long.toHexString(checksum.getValue()))
-        .as("the checksum of the samples; a new format needs new manifests and a new mesh.protocol")
+        .as(
+            "the checksum of the samples. Older nodes can't read another format; put new data into the labels of the headers")
         .isEqualTo("683ada5f");
   }
 

@@ -80,7 +80,7 @@ final class GatherState<R> {
       return;
     }
     Payload reply = body.payload().orElseGet(() -> codec.encode(body.message()));
-    if (reply.manifest().equals(AskFailure.class.getName())) { // an error reply, or a skip
+    if (reply.manifest().equals(AskFailure.NAME)) { // an error reply, or a skip
       fail(codec.consume(reply, AskFailure.class));
       return;
     }

@@ -17,6 +17,7 @@ import akka.cluster.UniqueAddress;
 import akka.event.Logging;
 import akka.event.LoggingAdapter;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.typesafe.config.Config;
 import io.rankmesh.internal.downing.DowningStrategy.Wait;
 import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
@@ -45,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * <p>This is a classic actor, as Akka's own resolver is: a {@code DowningProvider} supplies classic
  * props. It also answers the sender of a {@link WaitingNode}, which a typed actor can't see.
  */
-final class DowningActor extends AbstractActorWithTimers {
+public final class DowningActor extends AbstractActorWithTimers {
   private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
   private static final Duration IDLE = Duration.ofMillis(500);
   private static final Duration BUSY = Duration.ofMillis(50);
@@ -82,6 +83,7 @@ final class DowningActor extends AbstractActorWithTimers {
    * Tells the sender of a {@link WaitingNode} to exit, because the control plane at {@code address}
    * runs without it.
    */
+  @JsonTypeName("downing.other-mesh")
   record OtherMesh(String address) implements ProtocolMessage {}
 
   /**

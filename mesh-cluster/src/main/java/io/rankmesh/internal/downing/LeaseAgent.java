@@ -14,6 +14,7 @@ import akka.cluster.ClusterEvent;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
 import io.rankmesh.internal.downing.RemovalMargin.Count;
@@ -37,7 +38,7 @@ import java.util.function.Consumer;
  * requests. The replies renew the {@link LeaseExpiry}. They also show which nodes this node can
  * reach, which Akka's failure detectors do not, because each node watches only nine others.
  */
-final class LeaseAgent {
+public final class LeaseAgent {
   static final String NAME = "mesh-leases";
 
   /** How many replies a node may miss before it is lost, if Akka also reports it as unreachable. */
@@ -81,6 +82,7 @@ final class LeaseAgent {
    * @param voters of how many nodes it needs a majority, at least
    * @param leaving the nodes that it sees leaving, which are not among those
    */
+  @JsonTypeName("lease.confirm")
   record Confirm(
       String node,
       String recipient,
@@ -98,6 +100,7 @@ final class LeaseAgent {
    * @param renews false if the reply only shows that the sender is reachable
    * @param lostControlPlane the control plane nodes that do not reply to the sender
    */
+  @JsonTypeName("lease.confirmed")
   record Confirmed(
       Confirm request,
       String sender,
@@ -112,12 +115,14 @@ final class LeaseAgent {
    * has confirmed. Sent in every round while their ranks may be waited for, so that it also reaches
    * nodes that join. There is no reply. A repetition has no effect, and a loss lengthens the wait.
    */
+  @JsonTypeName("lease.hosts-lost")
   record HostsLost(String sender, List<Report> reports) implements Command, ProtocolMessage {}
 
   /**
    * Tells the nodes that a host is shutting down, and that all its ranks have stopped. If this
    * message is lost, the host counts as silent.
    */
+  @JsonTypeName("lease.released")
   record Released(String host) implements Command, ProtocolMessage {}
 
   /**
@@ -125,6 +130,7 @@ final class LeaseAgent {
    * at its address, and once by a node that saw the exit or by {@code mesh down}. Ignored while the
    * node is reachable.
    */
+  @JsonTypeName("lease.exited")
   record Exited(String node) implements Command, ProtocolMessage {}
 
   /** Tells the agent that its host has started its first rank, or that its last one has exited. */

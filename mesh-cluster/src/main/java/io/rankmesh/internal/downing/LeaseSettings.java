@@ -1,5 +1,6 @@
 package io.rankmesh.internal.downing;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.typesafe.config.Config;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.settings.DowningProviders;
@@ -18,6 +19,7 @@ import java.util.List;
  *     members; those that have left may create another cluster
  * @param longestInterval the most time between two renewals of this node's own lease
  */
+@JsonTypeName("lease-settings")
 public record LeaseSettings(
     Duration duration, Duration outage, int majority, Duration longestInterval) {
   private static final int RENEWALS = 10;

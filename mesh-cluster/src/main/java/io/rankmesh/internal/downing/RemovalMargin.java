@@ -1,5 +1,6 @@
 package io.rankmesh.internal.downing;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.internal.downing.ClusterNodes.Node;
 import io.rankmesh.internal.downing.ClusterNodes.Status;
 import io.rankmesh.internal.downing.ReplacementWait.Cause;
@@ -47,6 +48,7 @@ final class RemovalMargin {
    * @param margin Akka's {@code down-removal-margin}; zero without a resolver
    * @param expiry how long the node may run ranks after a renewal of its lease
    */
+  @JsonTypeName("lease.terms")
   record Terms(Duration margin, Duration expiry) {
     Terms atLeast(Terms other) {
       return new Terms(max(margin, other.margin), max(expiry, other.expiry));
@@ -58,6 +60,7 @@ final class RemovalMargin {
   }
 
   /** A number of control plane nodes, which grant leases, and of hosts, which extend them. */
+  @JsonTypeName("lease.count")
   record Count(int controlPlane, int hosts) {
     static final Count NONE = new Count(0, 0);
 
@@ -87,6 +90,7 @@ final class RemovalMargin {
    * @param leaseLeft how much longer the host may run ranks under a lease that the node confirmed
    * @param terms the longest terms of the nodes at that time, as far as the node knows them
    */
+  @JsonTypeName("lease.report")
   record Report(String host, Duration leaseLeft, Terms terms) {}
 
   /**

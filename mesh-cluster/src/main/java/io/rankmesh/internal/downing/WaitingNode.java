@@ -1,6 +1,7 @@
 package io.rankmesh.internal.downing;
 
 import akka.remote.PriorityMessage;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.protocol.ProtocolMessage;
 
 /**
@@ -13,4 +14,5 @@ import io.rankmesh.protocol.ProtocolMessage;
  *
  * @param address the waiting node, {@code akka://mesh@127.0.0.1:41234}
  */
+@JsonTypeName("waiting-node")
 public record WaitingNode(String address) implements ProtocolMessage, PriorityMessage {}

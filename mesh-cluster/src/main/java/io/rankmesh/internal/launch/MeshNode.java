@@ -33,6 +33,7 @@ import io.rankmesh.internal.membership.DowningCheck;
 import io.rankmesh.internal.membership.ManualDowning;
 import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.internal.membership.NodeRevisions;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.service.PreparedLeave;
@@ -118,6 +119,7 @@ public final class MeshNode implements Extension {
               });
     }
     MeshVersion.publish(system);
+    NodeRevisions.start(system);
     ManualDowning.start(system);
     ContactList.start(system);
     system.systemActorOf(

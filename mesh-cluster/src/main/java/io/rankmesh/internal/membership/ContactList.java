@@ -9,6 +9,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.typed.Cluster;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.wire.TypedSelection;
@@ -34,6 +35,7 @@ public final class ContactList {
    * Asks a node for its {@link Contacts}. With a {@code uid}, only that incarnation of a node
    * replies.
    */
+  @JsonTypeName("contacts.get")
   record GetContacts(Optional<Long> uid, ActorRef<Contacts> replyTo) implements ProtocolMessage {}
 
   /**
@@ -42,6 +44,7 @@ public final class ContactList {
    * @param nodes the addresses of the control plane nodes that are up and reachable
    * @param hosts some hosts, which know the successors if all those nodes are replaced at once
    */
+  @JsonTypeName("contacts.list")
   public record Contacts(List<String> nodes, List<ClusterNode> hosts) implements ProtocolMessage {}
 
   /** Starts the actor that replies on this node. */

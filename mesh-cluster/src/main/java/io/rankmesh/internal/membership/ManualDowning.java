@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.MeshException;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.SeedDiagnosis;
@@ -39,6 +40,7 @@ public final class ManualDowning {
    *
    * @param nodes addresses, with or without {@code akka://mesh@}
    */
+  @JsonTypeName("downing.down")
   record Down(List<String> nodes, ActorRef<Reply> replyTo) implements ProtocolMessage {
     Down {
       nodes = List.copyOf(nodes);
@@ -51,6 +53,7 @@ public final class ManualDowning {
    * @param refusal why no node was downed
    * @param unreachable the unreachable nodes that are not down
    */
+  @JsonTypeName("downing.reply")
   record Reply(Optional<String> refusal, List<String> unreachable) implements ProtocolMessage {}
 
   private ManualDowning() {}

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.settings.MeshProps;
 import java.time.Duration;
@@ -17,38 +18,39 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param release the version of the library, {@code 0.2.0}
  * @param protocol the version of messages and stored state
- * @param messages the checksum of the messages; empty if it is unknown
+ * @param revision counts the features of that protocol that need all nodes
  * @param commit the commit of the build; empty if it is unknown
  */
-public record MeshVersion(String release, int protocol, String messages, String commit) {
-  /** The configuration keys that hold the components of this record, in the same order. */
+public record MeshVersion(String release, int protocol, int revision, String commit) {
+  /** The configuration keys that hold the components of this record. */
   static final List<String> KEYS =
-      List.of("mesh.release", "mesh.protocol", "mesh.messages", "mesh.commit");
+      List.of("mesh.release", "mesh.protocol", "mesh.protocol-revision", "mesh.commit");
+
+  private static final Config DEFAULTS =
+      ConfigFactory.parseString("mesh { protocol-revision = 0, commit = \"\" }");
 
   private static final String ACTOR = "mesh-version:";
 
   /** Creates the version of a program of which only its stored state is known. */
   public MeshVersion(String release, int protocol) {
-    this(release, protocol, "", "");
-  }
-
-  /** Returns the version of this library. */
-  public static MeshVersion of(Config config) {
-    return of(KEYS.stream().map(key -> config.hasPath(key) ? config.getString(key) : "").toList());
-  }
-
-  private static MeshVersion of(List<String> parts) {
-    return new MeshVersion(
-        parts.get(0), Integer.parseInt(parts.get(1)), parts.get(2), parts.get(3));
+    this(release, protocol, 0, "");
   }
 
   /**
-   * Returns whether programs of these two versions can work together. They need the same protocol
-   * version and, if either is a snapshot build, also the same checksum of the messages.
+   * Returns the version in a configuration: that of this library, or of a node that has sent it.
    */
+  public static MeshVersion of(Config config) {
+    Config mesh = config.withFallback(DEFAULTS).getConfig("mesh");
+    return new MeshVersion(
+        mesh.getString("release"),
+        mesh.getInt("protocol"),
+        mesh.getInt("protocol-revision"),
+        mesh.getString("commit"));
+  }
+
+  /** Returns whether programs of these two versions can work together. */
   boolean worksWith(MeshVersion other) {
-    return protocol == other.protocol
-        && (messages.equals(other.messages) || !(isSnapshot() || other.isSnapshot()));
+    return protocol == other.protocol;
   }
 
   private boolean isSnapshot() {
@@ -63,7 +65,7 @@ public record MeshVersion(String release, int protocol, String messages, String 
     MeshVersion own = of(system.settings().config());
     system.systemActorOf(
         Behaviors.empty(),
-        ACTOR + String.join(":", "" + own.protocol, own.release, own.messages, own.commit),
+        ACTOR + String.join(":", "" + own.protocol, own.release, "" + own.revision, own.commit),
         MeshProps.DEFAULT);
   }
 
@@ -76,24 +78,31 @@ public record MeshVersion(String release, int protocol, String messages, String 
   public static CompletableFuture<Optional<String>> conflict(
       ActorSystem<?> system, String node, Duration timeout) {
     MeshVersion own = of(system.settings().config());
-    return Background.fromAkka(
-            Adapter.toClassic(system)
-                .actorSelection(node + "/system/" + ACTOR + "*")
-                .resolveOne(timeout))
-        .thenApply(actor -> parse(actor.path().name()))
-        .thenApply(Optional::of)
-        .exceptionally(silent -> Optional.empty())
+    return ofNode(system, node, timeout)
         .thenApply(
             found ->
                 found
                     .filter(other -> !other.worksWith(own))
-                    .map(other -> node + " has " + other.whyNot(own)))
-        .toCompletableFuture();
+                    .map(other -> node + " has " + other.whyNot(own)));
+  }
+
+  /**
+   * Completes with the version of a node; empty if it does not reply in time or is still starting.
+   */
+  static CompletableFuture<Optional<MeshVersion>> ofNode(
+      ActorSystem<?> system, String node, Duration timeout) {
+    return Background.fromAkka(
+            Adapter.toClassic(system)
+                .actorSelection(node + "/system/" + ACTOR + "*")
+                .resolveOne(timeout))
+        .thenApply(actor -> Optional.of(parse(actor.path().name())))
+        .exceptionally(silent -> Optional.empty());
   }
 
   private static MeshVersion parse(String actor) {
-    String[] parts = (actor + "::").split(":", -1);
-    return of(List.of(parts[2], parts[1], parts[3], parts[4]));
+    String[] parts = actor.split(":", -1);
+    return new MeshVersion(
+        parts[2], Integer.parseInt(parts[1]), Integer.parseInt(parts[3]), parts[4]);
   }
 
   /** Explains that this version is incompatible with that of this program, and gives the remedy. */

@@ -31,23 +31,11 @@ class ProtocolCheckTest {
   }
 
   @Test
-  @DisplayName("SY-7: other messages are refused only if one of the two is a snapshot")
-  void refusesASnapshotWithOtherMessages() {
-    Config changed = ConfigFactory.parseString("mesh { messages = other, commit = abc123 }");
+  @DisplayName("SY-7: a snapshot of another commit and revision may join")
+  void acceptsOtherRevisions() {
+    Config later = ConfigFactory.parseString("mesh { protocol-revision = 7, commit = abc123 }");
 
-    assertThat(check(changed.withFallback(config("0.4.0", 2)))).isEqualTo("Valid");
-    assertThat(check(config("0.4.0-SNAPSHOT", 2))).isEqualTo("Valid");
-    assertThat(check(changed.withFallback(config("0.4.0-SNAPSHOT", 2))))
-        .contains("0.4.0-SNAPSHOT of commit abc123", "0.3.0");
-  }
-
-  @Test
-  @DisplayName("SY-7: a snapshot refuses a release with other messages")
-  void aSnapshotRefusesAReleaseWithOtherMessages() {
-    Config release = ConfigFactory.parseString("mesh.messages = other").withFallback(NODE);
-
-    assertThat(new ProtocolCheck().check(release, config("0.4.0-SNAPSHOT", 2)).toString())
-        .contains("mesh 0.3.0 (protocol 2) can't work with mesh 0.4.0-SNAPSHOT");
+    assertThat(check(later.withFallback(config("0.4.0-SNAPSHOT", 2)))).isEqualTo("Valid");
   }
 
   @Test

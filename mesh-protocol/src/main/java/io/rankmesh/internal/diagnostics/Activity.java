@@ -1,12 +1,15 @@
 package io.rankmesh.internal.diagnostics;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.ActorId;
 import java.util.List;
 import java.util.Optional;
 
 /** What an actor, a thread or a program is doing. Frames are formatted as in a stack trace. */
+@JsonTypeName("activity")
 public sealed interface Activity {
   /** What a thread or an actor is doing. */
+  @JsonTypeName("activity.state")
   enum State {
     /**
      * Running code, doing I/O or sleeping. For an actor: has been handling one message for 1 s or
@@ -35,6 +38,7 @@ public sealed interface Activity {
    * @param pendingAsk type of a request that it has not replied to
    * @param task empty for the handlers
    */
+  @JsonTypeName("activity.actor")
   record Actor(
       String name,
       State state,
@@ -72,6 +76,7 @@ public sealed interface Activity {
    * @param details what it works on, such as {@code item 17}; at most one for each rank, and at
    *     most {@link #MAX_DETAILS}
    */
+  @JsonTypeName("activity.task")
   record Task(String name, boolean isCancelled, List<String> details) {
     public static final int MAX_DETAILS = 4;
 
@@ -81,6 +86,7 @@ public sealed interface Activity {
   }
 
   /** A thread that runs the user's code outside actors, or a secondary thread of a program. */
+  @JsonTypeName("activity.user-thread")
   record UserThread(
       String name,
       State state,
@@ -103,6 +109,7 @@ public sealed interface Activity {
    * @param stack of the main thread of a Python program
    * @param whyNoStack why a Python program has no stack, and how to get it
    */
+  @JsonTypeName("activity.program")
   record Program(
       String command,
       String activity,
@@ -142,6 +149,7 @@ public sealed interface Activity {
    * @param frames innermost first, such as {@code load(train.py:88)}
    * @param place the innermost frame of the user's code, or else the innermost one
    */
+  @JsonTypeName("activity.stack")
   record Stack(State state, List<String> frames, String place) {
     public Stack {
       frames = List.copyOf(frames);
@@ -153,6 +161,7 @@ public sealed interface Activity {
    *
    * @param needsAttention whether the state needs attention
    */
+  @JsonTypeName("activity.other")
   record Other(String what, boolean needsAttention) implements Activity {}
 
   /** Returns whether another thread waits for a lock that is held here. */

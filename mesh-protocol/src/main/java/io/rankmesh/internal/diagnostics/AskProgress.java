@@ -1,5 +1,6 @@
 package io.rankmesh.internal.diagnostics;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.Optional;
  * @param medianTime approximate median reply time
  * @param caller the actor that is waiting for the replies, if known
  */
+@JsonTypeName("ask-progress")
 public record AskProgress(
     String id,
     String actor,

@@ -1,6 +1,9 @@
 package io.rankmesh.internal.diagnostics;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
+
 /** The state of a proc as seen by its host. */
+@JsonTypeName("child-state")
 public enum ChildState {
   /** The process is being started. */
   STARTING,

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.diagnostics;
 
-import akka.actor.DeadLetterSuppression;
-import io.rankmesh.actor.MeshSerializable;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.topology.ProcIncarnation;
 import java.time.Duration;
 import java.util.List;
@@ -14,8 +14,8 @@ import java.util.List;
  * @param procs the live procs, in order, then some that exited recently; at most {@value
  *     #MAX_PROCS}
  */
-public record HostProcs(String node, long pid, List<HostProc> procs)
-    implements MeshSerializable, DeadLetterSuppression {
+@JsonTypeName("host-procs")
+public record HostProcs(String node, long pid, List<HostProc> procs) implements ProtocolMessage {
   /**
    * Maximum number of procs in a report. The limit keeps the reply fast if the host has very many
    * LOCAL procs.
@@ -30,6 +30,7 @@ public record HostProcs(String node, long pid, List<HostProc> procs)
    * @param age time since the host began to start the proc
    * @param exit how the proc exited, in one line; empty until then
    */
+  @JsonTypeName("host-procs.proc")
   public record HostProc(
       ProcIncarnation proc, ChildState state, long pid, Duration age, String exit) {}
 }

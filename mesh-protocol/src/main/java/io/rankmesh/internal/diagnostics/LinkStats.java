@@ -1,5 +1,6 @@
 package io.rankmesh.internal.diagnostics;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
  * @param received envelopes that were received from the other node and accepted
  * @param duplicates envelopes that were received again and dropped
  */
+@JsonTypeName("link-stats")
 public record LinkStats(
     String peer,
     State state,
@@ -43,6 +45,7 @@ public record LinkStats(
   }
 
   /** The state of a link. */
+  @JsonTypeName("link-stats.state")
   public enum State {
     /** Nothing was sent since the link was created or reopened. */
     IDLE,

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.diagnostics;
 
-import akka.actor.DeadLetterSuppression;
-import io.rankmesh.actor.MeshSerializable;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.rankmesh.protocol.ProtocolMessage;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -56,6 +56,7 @@ public record MeshLinks(List<NodeLinks> nodes, List<String> unresponsive, Durati
    * @param links ordered by address of the other node
    * @param lost envelopes that could not be delivered or returned to a sender
    */
+  @JsonTypeName("mesh-links.node-links")
   public record NodeLinks(String node, List<LinkStats> links, long lost)
-      implements MeshSerializable, DeadLetterSuppression {}
+      implements ProtocolMessage {}
 }

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.diagnostics;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 
@@ -13,6 +14,7 @@ import java.time.Duration;
  * @param minMessages length of the shortest mailbox of these actors
  * @param maxMessages length of the longest mailbox
  */
+@JsonTypeName("rank-activity")
 public record RankActivity(
     RankSet ranks,
     Activity activity,

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.diagnostics;
 
-import akka.actor.DeadLetterSuppression;
-import io.rankmesh.actor.MeshSerializable;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
 
@@ -13,12 +13,13 @@ import java.util.List;
  * @param asks the outstanding asks and the most recent completed ones, oldest first
  * @param progress what actors report about their collectives and the peers that they wait for
  */
+@JsonTypeName("world-stacks")
 public record WorldStacks(
     WorldId world,
     List<RankActivity> activities,
     List<AskProgress> asks,
     List<ActorProgress> progress)
-    implements MeshSerializable, DeadLetterSuppression {
+    implements ProtocolMessage {
   public WorldStacks {
     activities = List.copyOf(activities);
     asks = List.copyOf(asks);

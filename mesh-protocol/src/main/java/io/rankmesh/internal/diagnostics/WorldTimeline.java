@@ -1,8 +1,8 @@
 package io.rankmesh.internal.diagnostics;
 
-import akka.actor.DeadLetterSuppression;
-import io.rankmesh.actor.MeshSerializable;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
+import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
@@ -16,9 +16,10 @@ import java.util.List;
  * @param omitted number of entries that were discarded to bound the size
  * @param series one for each measure that has samples
  */
+@JsonTypeName("world-timeline")
 public record WorldTimeline(
     WorldId world, List<TimelineEntry> entries, int omitted, List<Series> series)
-    implements MeshSerializable, DeadLetterSuppression {
+    implements ProtocolMessage {
 
   public WorldTimeline {
     entries = List.copyOf(entries);
@@ -33,9 +34,11 @@ public record WorldTimeline(
    * @param ranks the ranks concerned; empty if it concerns the whole world
    * @param text what has happened, in one line, without the ranks
    */
+  @JsonTypeName("timeline.entry")
   public record TimelineEntry(Instant from, Instant to, Kind kind, RankSet ranks, String text) {
 
     /** The kinds of entries. */
+    @JsonTypeName("timeline.entry.kind")
     public enum Kind {
       /** The world was created, stopped or evicted, or its programs have all exited. */
       WORLD,
@@ -60,6 +63,7 @@ public record WorldTimeline(
    * @param points oldest first. Older points may cover longer periods. Periods without samples have
    *     no point.
    */
+  @JsonTypeName("timeline.series")
   public record Series(Measure measure, List<Point> points) {
 
     public Series {
@@ -74,6 +78,7 @@ public record WorldTimeline(
      * @param minRank a rank that had the lowest value
      * @param maxRank a rank that had the highest value
      */
+    @JsonTypeName("timeline.series.point")
     public record Point(
         Instant at,
         double min,

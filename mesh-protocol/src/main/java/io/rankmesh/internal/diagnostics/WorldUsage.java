@@ -1,5 +1,6 @@
 package io.rankmesh.internal.diagnostics;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import java.util.Map;
  *     restarts. A finished world keeps its last outliers, and its longest straggler if that lasted
  *     at least a tenth of the run.
  */
+@JsonTypeName("world-usage")
 public record WorldUsage(
     WorldId world, Instant at, List<Usage> ranks, List<UsageOutlier> outliers) {
 
@@ -26,6 +28,7 @@ public record WorldUsage(
   }
 
   /** A quantity that is sampled for each rank. Rates are averages since the previous sample. */
+  @JsonTypeName("usage.measure")
   public enum Measure {
     /** CPU time per second of the process and its descendants: 1.0 is one busy core. */
     CPU,
@@ -52,6 +55,7 @@ public record WorldUsage(
    *     share it with their host.
    * @param values the measures that are known, in the units of {@link Measure}
    */
+  @JsonTypeName("usage.ranks")
   public record Usage(RankSet ranks, boolean isShared, Map<Measure, Double> values) {
 
     public Usage {
@@ -65,9 +69,11 @@ public record WorldUsage(
    * @param measure the measure in which the ranks stand out
    * @param text completes a sentence that begins with the ranks, and compares them with the others
    */
+  @JsonTypeName("usage.outlier")
   public record UsageOutlier(RankSet ranks, Kind kind, Measure measure, String text) {
 
     /** The kinds of outliers, the most important first. */
+    @JsonTypeName("usage.outlier.kind")
     public enum Kind {
       /** The other ranks wait for this rank in collectives. */
       STRAGGLER,

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.protocol;
 
 import akka.pattern.StatusReply;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.protocol.ProtocolMessage;
@@ -14,8 +15,12 @@ import java.util.Optional;
  * @param rank the rank in the world
  * @param isReturned whether the request was returned to the caller
  */
+@JsonTypeName(AskFailure.NAME)
 public record AskFailure(int rank, FailureCause cause, boolean isReturned)
     implements ProtocolMessage {
+  /** The manifest of this message. */
+  public static final String NAME = "ask-failure";
+
   /** The cause for an actor that has terminated without a failure of its own. */
   public static final FailureCause.ActorTerminated STOPPED =
       new FailureCause.ActorTerminated("has terminated");

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.protocol;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.ProcHealth;
 import java.util.Optional;
 
@@ -14,6 +15,7 @@ import java.util.Optional;
  *     is none
  * @param exit how its newest incarnation has ended, in the phases {@code ENDED} and {@code FAILED}
  */
+@JsonTypeName("assignment")
 public record Assignment(
     boolean hasHost,
     Optional<Integer> movedTo,
@@ -25,6 +27,7 @@ public record Assignment(
    * The coarse state of a rank in the store. Hosts and procs report the details again after a
    * takeover.
    */
+  @JsonTypeName("assignment.phase")
   public enum Phase {
     PENDING,
     ACTIVE,

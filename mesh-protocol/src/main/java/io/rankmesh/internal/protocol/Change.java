@@ -1,5 +1,6 @@
 package io.rankmesh.internal.protocol;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * <p>A {@code node} is the address of a host, such as {@code akka://mesh@10.0.0.1:25520} or {@code
  * 10.0.0.1:25520}.
  */
+@JsonTypeName("change")
 public sealed interface Change {
   /** Returns the world whose desired state is edited; {@code system} for a change of a host. */
   default WorldRef world() {
@@ -26,6 +28,7 @@ public sealed interface Change {
    *
    * @param ranks empty for all ranks
    */
+  @JsonTypeName("change.restart")
   record Restart(WorldRef world, RankSet ranks) implements Change {}
 
   /**
@@ -34,6 +37,7 @@ public sealed interface Change {
    * @param ranks empty for all ranks
    * @param node the destination; empty if the control plane selects one
    */
+  @JsonTypeName("change.move")
   record Move(WorldRef world, RankSet ranks, Optional<String> node) implements Change {}
 
   /**
@@ -41,9 +45,11 @@ public sealed interface Change {
    *
    * @param isForced whether ranks that cannot move are stopped; otherwise, the drain is refused
    */
+  @JsonTypeName("change.drain")
   record Drain(String node, boolean isForced) implements Change {}
 
   /** Lets a draining host receive ranks again. Ranks that have moved stay where they are. */
+  @JsonTypeName("change.cancel-drain")
   record CancelDrain(String node) implements Change {}
 
   /**
@@ -52,9 +58,11 @@ public sealed interface Change {
    * @param world the world that was changed; {@link WorldId#SYSTEM} for a change of a host
    * @param value grows with each change. A later world of the same name does not reuse it.
    */
+  @JsonTypeName("change.generation")
   record Generation(WorldId world, long value) {}
 
   /** Reply to GetProgress: how far the control plane has come towards a {@link Generation}. */
+  @JsonTypeName("change.progress")
   sealed interface Progress extends ProtocolMessage {
     /**
      * The change is in progress.
@@ -62,6 +70,7 @@ public sealed interface Change {
      * @param remaining a line for each rank or host that it waits for, cut to {@link #MAX_LINES}.
      *     The lines change if and only if there is progress.
      */
+    @JsonTypeName("change.progress.pending")
     record Pending(List<String> remaining) implements Progress {
       /** Maximum number of lines, which limits the size of the message. */
       public static final int MAX_LINES = 50;
@@ -76,6 +85,7 @@ public sealed interface Change {
      *
      * @param ranks the ranks that it has restarted, moved or added; empty for a change of a host
      */
+    @JsonTypeName("change.progress.reached")
     record Reached(RankSet ranks) implements Progress {}
 
     /**
@@ -84,6 +94,7 @@ public sealed interface Change {
      *
      * @param reason the whole error for the user, which starts with the world or the host
      */
+    @JsonTypeName("change.progress.failed")
     record Failed(String reason) implements Progress {}
   }
 }

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.protocol;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.internal.protocol.Change.Progress;
 import io.rankmesh.topology.RankSet;
 import java.util.Optional;
@@ -12,5 +13,6 @@ import java.util.Optional;
  * @param ranks the ranks that have restarted when the change is complete
  * @param outcome empty while the change is in progress; never {@link Progress.Pending}
  */
+@JsonTypeName("change-record")
 public record ChangeRecord(
     String id, long generation, Change change, RankSet ranks, Optional<Progress> outcome) {}

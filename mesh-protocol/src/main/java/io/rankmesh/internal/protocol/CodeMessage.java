@@ -1,6 +1,7 @@
 package io.rankmesh.internal.protocol;
 
 import akka.actor.typed.ActorRef;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.CodeJar;
 import io.rankmesh.protocol.ProtocolMessage;
 import java.util.Arrays;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** All messages that the CodeAgent of a node handles, and its replies. */
+@JsonTypeName("code-message")
 public sealed interface CodeMessage extends ProtocolMessage {
   /**
    * Requests one piece of a jar. The receiver of the jar sends this message, and repeats it if no
@@ -15,6 +17,7 @@ public sealed interface CodeMessage extends ProtocolMessage {
    *
    * @param offset number of bytes before the piece
    */
+  @JsonTypeName("code.read")
   record Read(CodeJar jar, long offset, ActorRef<Piece> replyTo) implements CodeMessage {}
 
   /**
@@ -24,6 +27,7 @@ public sealed interface CodeMessage extends ProtocolMessage {
    *
    * @param source replies to {@link Read}
    */
+  @JsonTypeName("code.keep")
   record Keep(List<CodeJar> jars, ActorRef<CodeMessage> source, ActorRef<Kept> replyTo)
       implements CodeMessage {
     public Keep {
@@ -35,6 +39,7 @@ public sealed interface CodeMessage extends ProtocolMessage {
    * Looks up the control plane nodes. A client sends this message to any node of the mesh, and
    * repeats it while it uploads code. The reply is {@link Keepers}.
    */
+  @JsonTypeName("code.find-keepers")
   record FindKeepers(ActorRef<Keepers> replyTo) implements CodeMessage {}
 
   /**
@@ -42,6 +47,7 @@ public sealed interface CodeMessage extends ProtocolMessage {
    *
    * @param problem why the piece cannot be read; then it has no bytes
    */
+  @JsonTypeName("code.piece")
   record Piece(CodeJar jar, long offset, byte[] bytes, Optional<String> problem)
       implements ProtocolMessage {
     /** Maximum size of a piece, which fits in an Artery frame. */
@@ -67,9 +73,11 @@ public sealed interface CodeMessage extends ProtocolMessage {
    *
    * @param problem why the node cannot keep the jars; empty if it has them
    */
+  @JsonTypeName("code.kept")
   record Kept(ActorRef<CodeMessage> keeper, Optional<String> problem) implements ProtocolMessage {}
 
   /** The paths of the code agents on the control plane nodes that are up and reachable. */
+  @JsonTypeName("code.keepers")
   record Keepers(List<String> nodes) implements ProtocolMessage {
     public Keepers {
       nodes = List.copyOf(nodes);

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.protocol;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.topology.HostId;
@@ -16,6 +17,7 @@ import java.util.Optional;
  *     any world may use
  * @param agent address of its HostAgent
  */
+@JsonTypeName("host-node")
 public record HostNode(
     String node, Incarnation incarnation, Optional<HostId> dedicated, ProcAddress agent)
     implements ProtocolMessage {

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.protocol;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.Refusal;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param refused the procs that cannot join and should exit
  * @param why the reason for the first refusal; empty when no proc was refused
  */
+@JsonTypeName("join-local-reply")
 public record JoinLocalReply(
     ProcIncarnations joined, Epoch epoch, ProcIncarnations refused, Optional<Refusal> why)
     implements ProtocolMessage {}

@@ -1,12 +1,14 @@
 package io.rankmesh.internal.protocol;
 
 import akka.actor.typed.ActorRef;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.protocol.Notification.ReplyInTransit;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.system.SystemMessage.Call;
 
 /** What the control plane sends to a subscriber. */
+@JsonTypeName("notification")
 public sealed interface Notification extends ProtocolMessage
     permits WorldUpdate,
         Notification.MeshShutDown,
@@ -17,6 +19,7 @@ public sealed interface Notification extends ProtocolMessage
    * Tells a subscriber that the whole mesh has stopped on request. The control plane sends it once,
    * after its last event. If it is lost, the subscriber can't tell the shutdown from an outage.
    */
+  @JsonTypeName("notification.mesh-shut-down")
   record MeshShutDown() implements Notification {}
 
   /**
@@ -31,7 +34,15 @@ public sealed interface Notification extends ProtocolMessage
    *
    * @param state the world when its stop began, with all failures that are known
    */
+  @JsonTypeName("notification.last-state")
   record LastState(WorldSnapshot state) implements ForRecorder {}
+
+  /**
+   * Tells each recorder that the history is in use, so that it has one after a takeover. It is sent
+   * again with each query.
+   */
+  @JsonTypeName("notification.history-read")
+  record HistoryRead() implements ForRecorder {}
 
   /**
    * Tells a client why the final reply to its request has not arrived yet. A subscriber or the
@@ -50,6 +61,7 @@ public sealed interface Notification extends ProtocolMessage
    *
    * @param reason the cause and the remedy
    */
+  @JsonTypeName("notification.unavailable")
   record Unavailable(String reason) implements ProvisionalReply {}
 
   /**
@@ -58,6 +70,7 @@ public sealed interface Notification extends ProtocolMessage
    * large reply, and the client learns that the transfer is progressing. If this message is lost,
    * the next repetition gets another one.
    */
+  @JsonTypeName("notification.reply-in-transit")
   record ReplyInTransit() implements ProvisionalReply {}
 
   /**
@@ -67,5 +80,6 @@ public sealed interface Notification extends ProtocolMessage
    *
    * @param reason why the reply was not delivered
    */
+  @JsonTypeName("notification.reply-returned")
   record ReplyReturned(String reason) implements ProvisionalReply {}
 }

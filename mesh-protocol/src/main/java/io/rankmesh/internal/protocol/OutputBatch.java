@@ -1,5 +1,6 @@
 package io.rankmesh.internal.protocol;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.HostMessage;
@@ -18,6 +19,7 @@ import java.util.List;
  * @param events in the order in which the host has read them
  * @param isLast whether the client has acknowledged all output after a request to finish
  */
+@JsonTypeName("output-batch")
 public record OutputBatch(
     long subscription,
     long sequence,

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.protocol;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -7,11 +8,13 @@ import io.rankmesh.topology.WorldUid;
 import java.util.Optional;
 
 /** Selects which output of procs (stdout and stderr) a client reads from hosts. */
+@JsonTypeName("output-selection")
 public sealed interface OutputSelection {
   /**
    * Selects the output of all worlds whose {@code output-reader} label has this name. Hosts keep
    * that output until the client has acknowledged it.
    */
+  @JsonTypeName("output-selection.of-reader")
   record OfReader(String name) implements OutputSelection {
     /** The key of the world label that names the reader of the world's output. */
     private static final String LABEL = "output-reader";
@@ -34,6 +37,7 @@ public sealed interface OutputSelection {
    * @param lastLines number of earlier lines to read for each rank; 0 for all
    * @param follow whether to include output that is written after the first request
    */
+  @JsonTypeName("output-selection.of-ranks")
   record OfRanks(
       WorldId world, Optional<WorldUid> uid, RankSet ranks, int lastLines, boolean follow)
       implements OutputSelection {}

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.protocol;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -11,9 +12,11 @@ import java.util.Optional;
  * @param hostRank the host that is reserved for the next incarnation, if the rank has to move
  * @param isHandedOver whether the previous incarnation has exited after a planned stop
  */
+@JsonTypeName("rank-goal")
 public record RankGoal(
     long minIncarnation, Cause cause, Optional<Integer> hostRank, boolean isHandedOver) {
   /** Why a rank restarts. If there are several causes, the last one in this order counts. */
+  @JsonTypeName("rank-goal.cause")
   public enum Cause {
     RESTART,
     MOVE,

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.protocol;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.internal.protocol.StoredData.Bucket;
 import io.rankmesh.internal.protocol.StoredData.StoreId;
 import io.rankmesh.internal.protocol.StoredData.Term;
@@ -19,6 +20,7 @@ public sealed interface StoreMessage extends ProtocolMessage {
   ClusterNode from();
 
   /** Asks a node for its {@link Status}, and changes nothing. */
+  @JsonTypeName("store.probe")
   record Probe(ClusterNode from) implements StoreMessage {}
 
   /**
@@ -27,6 +29,7 @@ public sealed interface StoreMessage extends ProtocolMessage {
    *
    * @param known the versions that the leader has, by the index of their bucket
    */
+  @JsonTypeName("store.prepare")
   record Prepare(ClusterNode from, Term term, Map<Integer, RecordVersion> known)
       implements StoreMessage {}
 
@@ -35,6 +38,7 @@ public sealed interface StoreMessage extends ProtocolMessage {
    *
    * @param hasMeshStopped whether the node is to exit
    */
+  @JsonTypeName("store.accept")
   record Accept(ClusterNode from, Term term, List<Bucket> buckets, boolean hasMeshStopped)
       implements StoreMessage {}
 
@@ -48,6 +52,7 @@ public sealed interface StoreMessage extends ProtocolMessage {
    * @param isCaughtUp whether it has received the state from a leader since it was started
    * @param buckets those that a {@link Prepare} has asked for
    */
+  @JsonTypeName("store.status")
   record Status(
       ClusterNode from,
       long number,

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.protocol;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Epoch.RecordVersion;
 import io.rankmesh.protocol.host.ClusterNode;
@@ -13,6 +14,7 @@ public sealed interface StoredData {
    * The identity of a store, which it keeps across restarts and addresses. An empty store gets a
    * new one.
    */
+  @JsonTypeName("stored.store-id")
   record StoreId(long value) implements StoredData {}
 
   /**
@@ -22,6 +24,7 @@ public sealed interface StoredData {
    *     that term.
    * @param address where its node was last seen, for messages to the operator
    */
+  @JsonTypeName("stored.voter")
   record Voter(StoreId store, Epoch since, String address) {}
 
   /**
@@ -32,6 +35,7 @@ public sealed interface StoredData {
    * @param size the number of voters, which is fixed for a mesh; 0 in an application's cluster
    * @param voters at most {@code size}. A lost voter keeps its index until another store takes it.
    */
+  @JsonTypeName("stored.term")
   record Term(
       String mesh,
       Epoch epoch,
@@ -48,6 +52,7 @@ public sealed interface StoredData {
    *
    * @param worlds records in the order of their worlds' names
    */
+  @JsonTypeName("stored.bucket")
   record Bucket(String mesh, int index, RecordVersion version, List<WorldRecord> worlds)
       implements StoredData {}
 }

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.protocol;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldStatus;
@@ -24,6 +25,7 @@ import java.util.Optional;
  * <p>A quorum of the control plane's nodes stores a record before the control plane acts on it or
  * reports it to anyone.
  */
+@JsonTypeName("world-record")
 public sealed interface WorldRecord extends ProtocolMessage {
   WorldId world();
 
@@ -50,6 +52,7 @@ public sealed interface WorldRecord extends ProtocolMessage {
    * @param absences the ranks of a service that wait for their nodes to return
    * @param evictionAt time at which the world is evicted unless it recovers
    */
+  @JsonTypeName("record.created")
   record Created(
       RecordVersion version,
       WorldRequest request,
@@ -84,6 +87,7 @@ public sealed interface WorldRecord extends ProtocolMessage {
    * @param changes its last changes, whose outcomes a client may still ask for
    * @param unconfirmedStop present while procs of the world may still be running
    */
+  @JsonTypeName("record.ended")
   record Ended(
       RecordVersion version,
       WorldId world,
@@ -102,6 +106,7 @@ public sealed interface WorldRecord extends ProtocolMessage {
    * @param gracePeriod the grace period of the stop
    * @param isHeld whether programs of a lost host are being killed, as in {@link Group}
    */
+  @JsonTypeName("record.unconfirmed-stop")
   record UnconfirmedStop(List<ClusterNode> hosts, Duration gracePeriod, boolean isHeld) {
     public UnconfirmedStop without(ClusterNode host) {
       return new UnconfirmedStop(
@@ -119,6 +124,7 @@ public sealed interface WorldRecord extends ProtocolMessage {
    *
    * @param ending how the system is being stopped
    */
+  @JsonTypeName("record.system-ending")
   record SystemEnding(RecordVersion version, WorldId world, Ending ending) implements WorldRecord {}
 
   /**
@@ -127,6 +133,7 @@ public sealed interface WorldRecord extends ProtocolMessage {
    * @param hosts in the order of the requests
    * @param changes the recent drains and cancellations, oldest first
    */
+  @JsonTypeName("record.draining")
   record Draining(
       RecordVersion version, WorldId world, List<DrainedHost> hosts, List<ChangeRecord> changes)
       implements WorldRecord {}
@@ -136,12 +143,15 @@ public sealed interface WorldRecord extends ProtocolMessage {
    *
    * @param isForced whether ranks that cannot move are stopped
    */
+  @JsonTypeName("record.drained-host")
   record DrainedHost(HostNode host, boolean isForced) {}
 
   /** Ranks with the same goal. */
+  @JsonTypeName("record.restart")
   record Restart(RankSet ranks, RankGoal goal) {}
 
   /** Ranks with the same assignment. */
+  @JsonTypeName("record.ranks")
   record Ranks(RankSet ranks, Assignment assignment) {}
 
   /**
@@ -151,6 +161,7 @@ public sealed interface WorldRecord extends ProtocolMessage {
    * @param restartCounts how often the programs have been restarted
    * @param isHeld whether no rank may start, because programs of a lost host are being killed
    */
+  @JsonTypeName("record.group")
   record Group(Optional<Rendezvous> rendezvous, RestartCounts restartCounts, boolean isHeld) {
 
     public Group withRendezvous(Optional<Rendezvous> other) {
@@ -167,6 +178,7 @@ public sealed interface WorldRecord extends ProtocolMessage {
   }
 
   /** A host of a world, with its host rank. */
+  @JsonTypeName("record.host")
   record Host(int rank, HostNode host) {}
 
   /**
@@ -175,9 +187,11 @@ public sealed interface WorldRecord extends ProtocolMessage {
    * @param number unique in the mesh
    * @param since when the node began to shut down, or was removed
    */
+  @JsonTypeName("record.absence")
   record Absence(long number, RankSet ranks, Instant since) {}
 
   /** The loss of a rank, with the reason as text. */
+  @JsonTypeName("record.death")
   record Death(int rank, Instant at, String reason) {}
 
   /**
@@ -187,6 +201,7 @@ public sealed interface WorldRecord extends ProtocolMessage {
    * @param everything true when the world's hosts are stopped too
    * @param gracePeriod replaces the grace period of the world for this stop
    */
+  @JsonTypeName("record.ending")
   record Ending(
       Optional<WorldProblems> evictedFor, boolean everything, Optional<Duration> gracePeriod) {}
 }

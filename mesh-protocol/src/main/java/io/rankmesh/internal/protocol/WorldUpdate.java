@@ -1,5 +1,6 @@
 package io.rankmesh.internal.protocol;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.EndedWorld;
 import io.rankmesh.admin.PendingRanks;
 import io.rankmesh.admin.ProcInfo;
@@ -25,6 +26,7 @@ public sealed interface WorldUpdate extends Notification {
    *
    * @param revision increases with each change of any world, and starts again in each epoch
    */
+  @JsonTypeName("update.version")
   record Version(long epoch, long revision) {}
 
   /**
@@ -33,10 +35,12 @@ public sealed interface WorldUpdate extends Notification {
    * @param isConfirmed whether it replaces the subscriber's state even if that has a later epoch;
    *     see {@link Subscribe}
    */
+  @JsonTypeName("update.state")
   record State(Version version, SystemSnapshot snapshot, boolean isConfirmed)
       implements WorldUpdate {}
 
   /** A change, which applies only to a copy that has the version {@code previous}. */
+  @JsonTypeName("update.next")
   record Next(Version previous, Version version, Delta delta) implements WorldUpdate {}
 
   /**
@@ -45,9 +49,11 @@ public sealed interface WorldUpdate extends Notification {
    *
    * @param request the number in that Subscribe
    */
+  @JsonTypeName("update.bookmark")
   record Bookmark(Version version, long request) implements WorldUpdate {}
 
   /** A change of one world. */
+  @JsonTypeName("update.delta")
   sealed interface Delta {}
 
   /**
@@ -58,6 +64,7 @@ public sealed interface WorldUpdate extends Notification {
    * @param procs the changed procs. Each lists only its new actor failures, with their full causes.
    * @param status the world without its hosts and ranks, if its status or problems have changed
    */
+  @JsonTypeName("update.changed")
   record Changed(
       WorldRef world,
       List<ProcInfo> procs,
@@ -71,8 +78,10 @@ public sealed interface WorldUpdate extends Notification {
   }
 
   /** A world was removed. This is the only change after its stop has begun. */
+  @JsonTypeName("update.removed")
   record Removed(EndedWorld world) implements Delta {}
 
   /** An event that is not part of any state: a warning or a checkpoint. */
+  @JsonTypeName("update.notice")
   record Notice(WorldEvent.Change event) implements Delta {}
 }

@@ -3,6 +3,9 @@ package io.rankmesh.internal.wire;
 import akka.serialization.Serializer;
 import akka.serialization.jackson.JacksonMigration;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.admin.ProcSnapshot;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.routing.Payload;
 import java.util.Arrays;
@@ -14,8 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * Decides which serializer writes a class, and which classes a peer may name: those that are bound
- * to a serializer, and the standard types. These are strings, boxed primitives, primitive arrays
- * and the enums of the mesh.
+ * to a serializer, and the standard types. These are strings, boxed primitives and primitive
+ * arrays.
  *
  * <p>A named class is loaded without being initialized, so a refused one runs no code.
  */
@@ -35,28 +38,24 @@ final class AllowedTypes {
               Arrays.stream(PackedArray.values()).map(PackedArray::type))
           .collect(Collectors.toUnmodifiableMap(Class::getTypeName, type -> type));
 
-  private static final ClassValue<Boolean> IS_PROTOCOL =
-      new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-          return ProtocolMessage.class.isAssignableFrom(type)
-              || (MeshSerializable.class.isAssignableFrom(type)
-                  && SealedTypeIntrospector.isOfTheMesh(type));
-        }
-      };
-
   private final AkkaSerializers registry;
   private final ClassLoader loader;
+  private final Map<String, Class<?>> messages;
   private final Map<Class<?>, Optional<Serializer>> serializers = new ConcurrentHashMap<>();
 
   AllowedTypes(AkkaSerializers registry, ClassLoader loader) {
     this.registry = registry;
     this.loader = loader;
+    this.messages = WireNames.messages(loader);
   }
 
-  /** Returns whether the class is one of the mesh's own messages. */
+  /** Returns whether the class is a message whose format the application can't change. */
   static boolean isProtocol(Class<?> type) {
-    return IS_PROTOCOL.get(type);
+    // The API must not show the protocol, so its messages lack the marker.
+    return ProtocolMessage.class.isAssignableFrom(type)
+        || type == SystemSnapshot.class
+        || type == ProcSnapshot.class
+        || WorldEvent.class.isAssignableFrom(type);
   }
 
   /** Returns the serializer for a class, unless that is the mesh's or there is none. */
@@ -85,10 +84,7 @@ final class AllowedTypes {
   }
 
   private static boolean isStandard(Class<?> type) {
-    return STANDARD.containsKey(type.getTypeName())
-        || (type.isEnum()
-            && SealedTypeIntrospector.isOfTheMesh(type)
-            && !MeshSerializable.class.isAssignableFrom(type));
+    return STANDARD.containsKey(type.getTypeName());
   }
 
   /** Returns the error for a class without a serializer, with a remedy that suits the class. */
@@ -99,7 +95,7 @@ final class AllowedTypes {
     if (Throwable.class.isAssignableFrom(type)) {
       remedy = "send its text";
     } else if (type.isArray()
-        || name.matches("(javax?|scala|kotlin|io\\.rankmesh\\.topology)\\..*")) {
+        || name.matches("(javax?|scala|kotlin|io\\.rankmesh\\.(topology|admin|service))\\..*")) {
       remedy = "send it in a field of a record that implements " + marker;
     } else {
       remedy = "implement " + marker + ", or add it to akka.actor.serialization-bindings";
@@ -108,15 +104,19 @@ final class AllowedTypes {
   }
 
   /**
-   * Loads a class without initializing it.
+   * Returns the class that a manifest names, without initializing it.
    *
    * @throws IllegalArgumentException if there is no such class
    */
   Class<?> load(String name) {
+    Class<?> known = STANDARD.getOrDefault(name, messages.get(name));
     try {
-      return STANDARD.containsKey(name) ? STANDARD.get(name) : Class.forName(name, false, loader);
+      return known != null ? known : Class.forName(name, false, loader);
     } catch (ClassNotFoundException e) {
-      throw new IllegalArgumentException(name + " is not on the class path of this node");
+      throw new IllegalArgumentException(
+          name.matches("[a-z.-]+")
+              ? "this node does not know that message of the mesh; the sender has a newer Rankmesh, or more of its modules"
+              : name + " is not on the class path of this node");
     }
   }
 

@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * The serializer {@code mesh-cbor}. It writes the mesh's own messages with a fixed set of Jackson
  * modules, and user values with the application's modules and the {@link ValueModule}. The manifest
- * is the name of the type.
+ * is one of the {@link WireNames}, or the name of the application's class.
  *
  * <p>Akka calls it for the classes that are bound to it, and gets one array. The {@link
  * PayloadCodec} also calls it for standard types, and gets attachments.
@@ -102,7 +102,8 @@ public final class MeshSerializer extends SerializerWithStringManifest {
 
   @Override
   public String manifest(Object value) {
-    return typeOf(value).getTypeName();
+    Class<?> type = typeOf(value);
+    return WireNames.of(type).orElseGet(type::getTypeName);
   }
 
   private static Class<?> typeOf(Object value) {

@@ -2,6 +2,7 @@ package io.rankmesh.internal.wire;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
@@ -17,7 +18,6 @@ import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,24 +27,16 @@ import org.jspecify.annotations.Nullable;
  * <p>In the mesh's own messages, rejects null or missing components, unless they are Optional, and
  * nulls in collections.
  *
- * <p>Adds a {@code "type"} property with the simple name of the record to fields whose type is a
- * sealed interface. The subtypes come from {@link Class#getPermittedSubclasses()}, so no list of
- * them has to be maintained. For an interface of the application, the property is {@code "@type"},
- * which no field can have as its name.
+ * <p>Adds an {@code "@type"} property, which no field can have as its name, to fields whose type is
+ * a sealed interface. Its value is the {@link JsonTypeName} of the record, or else its simple name.
+ * The subtypes come from {@link Class#getPermittedSubclasses()}, so no list of them has to be
+ * maintained. An unknown subtype is read as the {@link WireNames#UNRECOGNIZED} one, if there is
+ * one.
  *
  * <p>Names in {@code io.rankmesh.topology} are serialized as plain text and need no type property.
  */
 final class SealedTypeIntrospector extends NopAnnotationIntrospector {
   private static final long serialVersionUID = 1L;
-  private static final Set<String> PACKAGES =
-      Set.of(
-          "io.rankmesh.actor",
-          "io.rankmesh.admin",
-          "io.rankmesh.service",
-          "io.rankmesh.topology",
-          "io.rankmesh.internal.diagnostics",
-          "io.rankmesh.internal.protocol",
-          "io.rankmesh.internal.protocol.service");
 
   @Override
   public @Nullable TypeResolverBuilder<?> findTypeResolver(
@@ -53,7 +45,8 @@ final class SealedTypeIntrospector extends NopAnnotationIntrospector {
         ? new StdTypeResolverBuilder()
             .init(JsonTypeInfo.Id.NAME, null)
             .inclusion(JsonTypeInfo.As.PROPERTY)
-            .typeProperty(isOfTheMesh(annotated.getRawType()) ? "type" : "@type")
+            .typeProperty("@type")
+            .defaultImpl(fallback(annotated.getRawType()).orElse(null))
         : null;
   }
 
@@ -63,15 +56,23 @@ final class SealedTypeIntrospector extends NopAnnotationIntrospector {
       return null;
     }
     List<NamedType> subtypes =
-        variants(annotated.getRawType())
-            .map(type -> new NamedType(type, type.getSimpleName()))
-            .toList();
+        variants(annotated.getRawType()).map(type -> new NamedType(type, nameOf(type))).toList();
     if (subtypes.stream().map(NamedType::getName).distinct().count() < subtypes.size()) {
       throw new IllegalArgumentException(
-          "two subtypes of %s have the same simple name; rename one"
-              .formatted(annotated.getName()));
+          "two subtypes of %s have the same name; rename one".formatted(annotated.getName()));
     }
     return subtypes;
+  }
+
+  private static String nameOf(Class<?> variant) {
+    JsonTypeName name = variant.getAnnotation(JsonTypeName.class);
+    return name == null || name.value().isEmpty() ? variant.getSimpleName() : name.value();
+  }
+
+  private static Optional<Class<?>> fallback(Class<?> union) {
+    return variants(union)
+        .filter(type -> WireNames.of(type).orElse("").endsWith(WireNames.UNRECOGNIZED))
+        .findFirst();
   }
 
   private static Stream<Class<?>> variants(Class<?> type) {
@@ -85,7 +86,7 @@ final class SealedTypeIntrospector extends NopAnnotationIntrospector {
   @Override
   public JsonSetter.Value findSetterInfo(Annotated annotated) {
     if (!(annotated instanceof AnnotatedMember member)
-        || !isOfTheMesh(member.getDeclaringClass())
+        || WireNames.of(member.getDeclaringClass()).isEmpty()
         || annotated.getRawType() == Optional.class) {
       return JsonSetter.Value.empty();
     }
@@ -104,10 +105,5 @@ final class SealedTypeIntrospector extends NopAnnotationIntrospector {
         && !annotated.hasAnnotation(JsonTypeInfo.class)
         && !annotated.hasAnnotation(JsonDeserialize.class)
         && variants(type).allMatch(each -> each.isEnum() || Modifier.isFinal(each.getModifiers()));
-  }
-
-  static boolean isOfTheMesh(Class<?> type) {
-    String name = type.getPackageName();
-    return name.startsWith("io.rankmesh.protocol") || PACKAGES.contains(name);
   }
 }

@@ -2,6 +2,7 @@ package io.rankmesh.protocol.host;
 
 import akka.actor.typed.ActorRef;
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.internal.diagnostics.HostProcs;
@@ -54,6 +55,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host.announce")
   record Announce(Epoch epoch, String executionId, ActorRef<Announcement> replyTo)
       implements HostMessage, OfEpoch {}
 
@@ -71,6 +73,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host.announcement")
   record Announcement(
       HostNode host,
       List<ProcIncarnations> procs,
@@ -95,6 +98,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host.service-plan")
   record ServicePlan(
       Epoch epoch,
       long number,
@@ -108,6 +112,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * the same name. The control plane sends this message once, after the host's first announcement.
    * There is no reply.
    */
+  @JsonTypeName("host.refused")
   record Refused(Epoch epoch, Refusal refusal) implements HostMessage, OfEpoch {}
 
   /**
@@ -134,6 +139,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @param outputReader the reader for which the host keeps all output of the procs
    * @param plannedRestarts the ranks whose previous incarnation was stopped on request
    */
+  @JsonTypeName("host.spawn-proc")
   record SpawnProc(
       Epoch epoch,
       Environment environment,
@@ -166,6 +172,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host.find-port")
   record FindPort(Epoch epoch, WorldId world, ActorRef<FindPortReply> replyTo)
       implements HostMessage, OfEpoch {}
 
@@ -177,6 +184,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    *
    * @param epoch epoch of the control plane that the proc has joined
    */
+  @JsonTypeName("host.proc-ready")
   record ProcReady(
       ProcIncarnation proc, Epoch epoch, ActorRef<ProcMessage> agent, ActorRef<Ack> replyTo)
       implements HostMessage {}
@@ -188,6 +196,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host.list-links")
   record ListLinks(ActorRef<NodeLinks> replyTo) implements HostMessage {}
 
   /**
@@ -196,6 +205,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host.list-procs")
   record ListProcs(ActorRef<HostProcs> replyTo) implements HostMessage {}
 
   /**
@@ -207,6 +217,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host.read-stacks")
   record ReadStacks(WorldId world, RankSet ranks, Duration timeout, ActorRef<WorldStacks> replyTo)
       implements HostMessage {}
 
@@ -218,6 +229,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host.kill-hung-proc")
   record KillHungProc(ProcIncarnation proc) implements HostMessage {}
 
   /**
@@ -228,6 +240,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host.read-usage")
   record ReadUsage(Duration maxAge, ActorRef<HostUsage> replyTo) implements HostMessage {}
 
   /**
@@ -241,6 +254,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host.read-output")
   record ReadOutput(
       long subscription,
       OutputSelection selection,
@@ -254,6 +268,7 @@ public sealed interface HostMessage extends ProtocolMessage {
      *
      * @hidden
      */
+    @JsonTypeName("host.read-output.mode")
     public enum Mode {
       /** The output of present and future procs. */
       FOLLOW,
@@ -281,6 +296,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host.abandon-output")
   record AbandonOutput(Epoch epoch, WorldId world, String reader) implements HostMessage, OfEpoch {}
 
   /**
@@ -296,6 +312,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host.write-input")
   record WriteInput(
       ProcIncarnation proc,
       String client,
@@ -329,6 +346,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host.input-written")
   record InputWritten(boolean isOpen) implements ProtocolMessage {}
 
   /**
@@ -340,6 +358,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @param newestIncarnation procs with a higher incarnation number belong to a later world of this
    *     name, and keep running
    */
+  @JsonTypeName("host.stop-world")
   record StopWorld(
       Epoch epoch,
       WorldId world,
@@ -360,6 +379,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    *
    * @param agent the proc's agent
    */
+  @JsonTypeName("host.stop-proc")
   record StopProc(
       Epoch epoch,
       ActorRef<ProcMessage> agent,
@@ -378,6 +398,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * each proc has stopped, with {@link io.rankmesh.protocol.system.HostReport.ProcsStopped}.
    * Unknown procs are omitted. If this message is lost, StopWorld terminates the procs later.
    */
+  @JsonTypeName("host.stop-procs")
   record StopProcs(Epoch epoch, ProcIncarnations procs, Duration timeout, String reason)
       implements HostMessage, OfEpoch {
     public StopProcs {
@@ -391,6 +412,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * The control plane repeats this message until the host replies. On a repetition, the host
    * reports again the procs that have exited.
    */
+  @JsonTypeName("host.terminate-procs")
   record TerminateProcs(Epoch epoch, ProcIncarnations procs, ActorRef<Ack> replyTo)
       implements HostMessage, OfEpoch {}
 
@@ -404,10 +426,12 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host.signal-procs")
   record SignalProcs(String id, WorldRef world, RankSet ranks, Signal signal, ActorRef<Ack> replyTo)
       implements HostMessage {}
 
   /** Whether a {@link Stop} ends one host or the whole system. */
+  @JsonTypeName("host.extent")
   enum Extent {
     /** The host stops, and the system keeps running. */
     HOST,
@@ -423,6 +447,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    *
    * @param gracePeriod replaces the grace periods of the worlds
    */
+  @JsonTypeName("host.stop")
   record Stop(
       Epoch epoch,
       Extent extent,
@@ -436,13 +461,16 @@ public sealed interface HostMessage extends ProtocolMessage {
   }
 
   /** Reply to SpawnProc. */
+  @JsonTypeName("host.spawn-proc-reply")
   sealed interface SpawnProcReply extends ProtocolMessage {
     WorldId world();
 
     /** The procs are being started, or were started by an earlier SpawnProc. */
+    @JsonTypeName("host.spawn-proc-reply.starting")
     record Starting(WorldId world) implements SpawnProcReply {}
 
     /** The request was refused; no proc was started. */
+    @JsonTypeName("host.spawn-proc-reply.refused")
     record Refused(WorldId world, Refusal refusal) implements SpawnProcReply {}
   }
 
@@ -454,6 +482,7 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host.usage")
   record HostUsage(Map<WorldId, List<Usage>> worlds) implements ProtocolMessage {
     public HostUsage {
       worlds = Map.copyOf(worlds);

@@ -1,5 +1,6 @@
 package io.rankmesh.protocol.host;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ProcTermination.Step;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  *     is not confirmed while there are any.
  * @param ignored the reason when nothing was stopped because the request had an older epoch
  */
+@JsonTypeName("host-stop-result")
 public record HostStopResult(
     String node,
     List<ProcTerminations> ended,
@@ -64,6 +66,7 @@ public record HostStopResult(
   }
 
   /** Procs of a world that terminated in the same way. */
+  @JsonTypeName("host-stop-result.proc-terminations")
   public record ProcTerminations(
       WorldId world, RankSet ranks, ProcExit.Outcome outcome, Step step) {
     private ProcTerminations with(List<Integer> some) {

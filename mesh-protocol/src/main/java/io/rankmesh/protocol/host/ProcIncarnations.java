@@ -1,5 +1,6 @@
 package io.rankmesh.protocol.host;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
  *
  * @param incarnation the incarnation number; higher than in any earlier incarnation of these procs
  */
+@JsonTypeName("proc-incarnations")
 public record ProcIncarnations(WorldId world, RankSet ranks, long incarnation) {
   /** Groups procs by world and incarnation number. */
   public static List<ProcIncarnations> of(Collection<ProcIncarnation> procs) {

@@ -1,5 +1,6 @@
 package io.rankmesh.protocol.host;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.RankSet;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.stream.IntStream;
  *     same name
  * @param maxRestarts the restart limit of the world; 0 if failed ranks are not restarted
  */
+@JsonTypeName("process-group")
 public record ProcessGroup(
     Rendezvous rendezvous, String runId, int maxRestarts, RestartCounts restarts) {
 
@@ -25,6 +27,7 @@ public record ProcessGroup(
    * @param port a port of that host that was free when the programs were started
    * @param procsPerHost number of ranks on each host; the last host can have fewer
    */
+  @JsonTypeName("process-group.rendezvous")
   public record Rendezvous(String address, int port, int procsPerHost) {}
 
   /**
@@ -32,10 +35,12 @@ public record ProcessGroup(
    *
    * @param groups ranks with the same count; ranks that were never restarted are in none
    */
+  @JsonTypeName("process-group.restart-counts")
   public record RestartCounts(List<Group> groups) {
     public static final RestartCounts NONE = new RestartCounts(List.of());
 
     /** Ranks that have been restarted equally often. */
+    @JsonTypeName("process-group.restart-counts.group")
     public record Group(RankSet ranks, int count) {}
 
     public RestartCounts {

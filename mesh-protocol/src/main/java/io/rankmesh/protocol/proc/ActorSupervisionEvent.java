@@ -1,5 +1,6 @@
 package io.rankmesh.protocol.proc;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.topology.ActorId;
 import java.time.Instant;
@@ -10,6 +11,7 @@ import java.util.Optional;
  * messages was returned. Sent by the runtime of a proc, or by another proc that the message was
  * returned to. There is no reply. A duplicate is recorded again.
  */
+@JsonTypeName("actor-supervision-event")
 public record ActorSupervisionEvent(ActorId actor, Cause cause, Instant occurredAt)
     implements ProcMessage {
   /**
@@ -22,6 +24,7 @@ public record ActorSupervisionEvent(ActorId actor, Cause cause, Instant occurred
   }
 
   /** The kind of event. */
+  @JsonTypeName("supervision-event.cause")
   public sealed interface Cause {
     /**
      * The actor's behaviour threw an exception.
@@ -29,6 +32,7 @@ public record ActorSupervisionEvent(ActorId actor, Cause cause, Instant occurred
      * @param error the root cause, in one line
      * @param thrown a summary of the exception, with its location in the user's code
      */
+    @JsonTypeName("supervision-event.failed")
     record Failed(String error, StackTrace thrown) implements Cause {
       /** Creates a failure without a location in the code. */
       public Failed(String error) {
@@ -42,6 +46,7 @@ public record ActorSupervisionEvent(ActorId actor, Cause cause, Instant occurred
     }
 
     /** The actor stopped gracefully. */
+    @JsonTypeName("supervision-event.stopped")
     record Stopped(String reason) implements Cause {
       @Override
       public String toString() {
@@ -50,6 +55,7 @@ public record ActorSupervisionEvent(ActorId actor, Cause cause, Instant occurred
     }
 
     /** A message from the actor was returned. */
+    @JsonTypeName("supervision-event.message-returned")
     record MessageReturned(String destination, String why) implements Cause {
       @Override
       public String toString() {

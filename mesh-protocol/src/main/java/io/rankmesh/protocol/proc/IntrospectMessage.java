@@ -2,6 +2,7 @@ package io.rankmesh.protocol.proc;
 
 import akka.actor.typed.ActorRef;
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.admin.ActorInfo;
 import io.rankmesh.internal.diagnostics.MeshLinks.NodeLinks;
@@ -24,6 +25,7 @@ public sealed interface IntrospectMessage extends ProcMessage {
    * Requests what is known about a proc or actor. The reply is {@link IntrospectReply} from live
    * state.
    */
+  @JsonTypeName("introspect.query")
   record Query(MeshName name, ActorRef<IntrospectReply> replyTo) implements IntrospectMessage {}
 
   /**
@@ -33,6 +35,7 @@ public sealed interface IntrospectMessage extends ProcMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("introspect.links")
   record Links(ActorRef<NodeLinks> replyTo) implements IntrospectMessage {}
 
   /**
@@ -42,6 +45,7 @@ public sealed interface IntrospectMessage extends ProcMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("introspect.stacks")
   record Stacks(RankSet ranks, ActorRef<WorldStacks> replyTo) implements IntrospectMessage {}
 
   /**
@@ -51,9 +55,11 @@ public sealed interface IntrospectMessage extends ProcMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("introspect.read-usage")
   record ReadUsage(ActorRef<ProcUsage> replyTo) implements IntrospectMessage {}
 
   /** Reply to an introspection query. */
+  @JsonTypeName("introspect.reply")
   sealed interface IntrospectReply extends ProtocolMessage {
     /**
      * The current state of a proc.
@@ -68,6 +74,7 @@ public sealed interface IntrospectMessage extends ProcMessage {
      * @param failedActorCount number of failed actors. A proc with a failed actor is
      *     <em>poisoned</em>: it creates no further resources.
      */
+    @JsonTypeName("introspect.proc-node")
     record ProcNode(
         ProcId proc,
         int actorCount,
@@ -91,9 +98,11 @@ public sealed interface IntrospectMessage extends ProcMessage {
     }
 
     /** A live or terminated actor. */
+    @JsonTypeName("introspect.actor-node")
     record ActorNode(ActorInfo info) implements IntrospectReply {}
 
     /** No proc or actor with this name is known here. */
+    @JsonTypeName("introspect.not-found")
     record NotFound(MeshName name, String message) implements IntrospectReply {}
   }
 
@@ -105,6 +114,7 @@ public sealed interface IntrospectMessage extends ProcMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("introspect.proc-usage")
   record ProcUsage(Map<Measure, Double> values, List<Usage> ofRanks) implements ProtocolMessage {
     public ProcUsage {
       ofRanks = List.copyOf(ofRanks);

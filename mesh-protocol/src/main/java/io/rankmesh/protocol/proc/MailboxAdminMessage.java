@@ -1,5 +1,6 @@
 package io.rankmesh.protocol.proc;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.protocol.Epoch;
@@ -21,6 +22,7 @@ public sealed interface MailboxAdminMessage extends ProcMessage, OfEpoch {
    * SystemMessage.Resolve}, and again to the same askers when the address changes. An address of an
    * older incarnation is ignored.
    */
+  @JsonTypeName("mailbox.update-address")
   record UpdateAddress(Epoch epoch, ProcId proc, Incarnation incarnation, ProcAddress address)
       implements MailboxAdminMessage {}
 
@@ -31,6 +33,7 @@ public sealed interface MailboxAdminMessage extends ProcMessage, OfEpoch {
    * @param missing the world if it does not exist, otherwise the proc
    * @param loss present if the proc has existed, and is lost
    */
+  @JsonTypeName("mailbox.no-such-proc")
   record NoSuchProc(Epoch epoch, ProcId proc, MeshName missing, Optional<ProcLost> loss)
       implements MailboxAdminMessage {
 
@@ -53,6 +56,7 @@ public sealed interface MailboxAdminMessage extends ProcMessage, OfEpoch {
    *     to {@code echo-ttl}.
    * @param loss present if the prefix is a proc that is lost
    */
+  @JsonTypeName("mailbox.unbind")
   record Unbind(
       Epoch epoch, MeshName prefix, Set<Long> ended, Set<Long> removed, Optional<ProcLost> loss)
       implements MailboxAdminMessage {}

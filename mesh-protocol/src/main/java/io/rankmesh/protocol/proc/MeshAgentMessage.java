@@ -1,6 +1,7 @@
 package io.rankmesh.protocol.proc;
 
 import akka.actor.typed.ActorRef;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.Refusal;
@@ -36,6 +37,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    * @param addressBook procs that can be reached directly
    * @param recordSupervisionEvents whether events are kept when there is no supervisor
    */
+  @JsonTypeName("agent.configure")
   record Configure(
       Rank rank,
       ProcAddress forwarder,
@@ -48,6 +50,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
   /**
    * Requests whether this agent is configured, and its rank. The reply is {@link ConfigureReply}.
    */
+  @JsonTypeName("agent.status")
   record Status(ActorRef<ConfigureReply> replyTo) implements MeshAgentMessage {}
 
   /**
@@ -65,6 +68,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    *     stopped.
    * @param spawnId the same for all members of an actor mesh, also after they restart
    */
+  @JsonTypeName("agent.gspawn")
   record Gspawn(
       String actorType,
       String actorName,
@@ -101,6 +105,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    * actor does not exist or belongs to another spawn, the agent replies NotFound immediately. The
    * agent handles other messages in the meantime.
    */
+  @JsonTypeName("agent.stop-actor")
   record StopActor(
       ActorId actor,
       Optional<String> spawnId,
@@ -114,15 +119,19 @@ public sealed interface MeshAgentMessage extends ProcMessage {
   }
 
   /** Reply to Configure and Status. */
+  @JsonTypeName("agent.configure-reply")
   sealed interface ConfigureReply extends ProtocolMessage {
     /** The agent is configured and has this rank. */
+    @JsonTypeName("agent.configure-reply.configured")
     record Configured(Rank rank) implements ConfigureReply {}
 
     /** After Configure: the agent was already configured. After Status: the agent has no rank. */
+    @JsonTypeName("agent.configure-reply.not-configured")
     record NotConfigured(Refusal refusal) implements ConfigureReply {}
   }
 
   /** Reply to Gspawn. */
+  @JsonTypeName("agent.gspawn-result")
   sealed interface GspawnResult extends ProtocolMessage {
     /**
      * The actor is running.
@@ -132,6 +141,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
      * @param startedAt start time on the proc's clock. Earlier failures belong to previous actors
      *     of the same name.
      */
+    @JsonTypeName("agent.gspawn-result.success")
     record Success(Rank rank, ActorId actorId, ActorRef<?> reference, Instant startedAt)
         implements GspawnResult {}
 
@@ -143,23 +153,29 @@ public sealed interface MeshAgentMessage extends ProcMessage {
      */
     // Named as in hyperactor. It shadows java.lang.Error, but is always used qualified.
     @SuppressWarnings("AvoidCommonTypeNames")
+    @JsonTypeName("agent.gspawn-result.error")
     record Error(Rank rank, String text, boolean isProcStopping) implements GspawnResult {}
   }
 
   /** Reply to StopActor. */
+  @JsonTypeName("agent.stop-actor-result")
   sealed interface StopActorResult extends ProtocolMessage {
     ActorId actor();
 
     /** The actor has stopped in time. */
+    @JsonTypeName("agent.stop-actor-result.success")
     record Success(ActorId actor) implements StopActorResult {}
 
     /** The actor was interrupted after its timeout, and has stopped. */
+    @JsonTypeName("agent.stop-actor-result.aborted")
     record Aborted(ActorId actor) implements StopActorResult {}
 
     /** The actor was interrupted after this time, but is still running. */
+    @JsonTypeName("agent.stop-actor-result.timeout")
     record Timeout(ActorId actor, Duration after) implements StopActorResult {}
 
     /** No such actor is running on this proc. */
+    @JsonTypeName("agent.stop-actor-result.not-found")
     record NotFound(ActorId actor) implements StopActorResult {}
   }
 }

@@ -2,6 +2,7 @@ package io.rankmesh.protocol.proc;
 
 import akka.actor.typed.ActorRef;
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.ProcSnapshot;
 import io.rankmesh.internal.protocol.EndpointState;
 import io.rankmesh.internal.protocol.Timeouts;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** All messages that a ProcAgent handles. */
+@JsonTypeName("proc-message")
 public sealed interface ProcMessage extends ProtocolMessage
     permits ProcMessage.Stop,
         ProcMessage.HandOver,
@@ -38,6 +40,7 @@ public sealed interface ProcMessage extends ProtocolMessage
    *
    * @param timeout how long the actors may take to stop; then they are aborted
    */
+  @JsonTypeName("proc.stop")
   record Stop(
       Epoch epoch,
       Incarnation incarnation,
@@ -62,6 +65,7 @@ public sealed interface ProcMessage extends ProtocolMessage
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("proc.hand-over")
   record HandOver(String reason, Duration gracePeriod, Duration leaveGracePeriod)
       implements ProcMessage {
     public HandOver {
@@ -78,9 +82,11 @@ public sealed interface ProcMessage extends ProtocolMessage
    * confirms, with {@link HostMessage.ProcReady}, that it has joined with this epoch or a later
    * one. Actors and routes are not affected. A repetition changes nothing.
    */
+  @JsonTypeName("proc.join-again")
   record JoinAgain(Epoch epoch) implements ProcMessage, OfEpoch {}
 
   /** Requests what is running on this proc. Sent by clients; the reply is {@link ProcSnapshot}. */
+  @JsonTypeName("proc.snapshot")
   record Snapshot(ActorRef<ProcSnapshot> replyTo) implements ProcMessage {}
 
   /**
@@ -93,6 +99,7 @@ public sealed interface ProcMessage extends ProtocolMessage
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("proc.find-member")
   record FindMember(
       String actor,
       Optional<String> spawnId,

@@ -1,5 +1,6 @@
 package io.rankmesh.protocol.proc;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param ignored the reason when nothing was stopped because the Stop had an older epoch or was for
  *     another incarnation
  */
+@JsonTypeName("proc-stop-result")
 public record ProcStopResult(
     ProcId proc,
     Incarnation incarnation,

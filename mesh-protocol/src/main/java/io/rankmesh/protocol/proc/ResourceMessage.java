@@ -2,6 +2,7 @@ package io.rankmesh.protocol.proc;
 
 import akka.actor.typed.ActorRef;
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.rankmesh.actor.Status;
 import io.rankmesh.internal.protocol.Timeouts;
@@ -32,6 +33,7 @@ public sealed interface ResourceMessage extends ProcMessage {
    * @param rank the rank that the creator assigns to this proc; if empty, the reply is a Failed
    *     state
    */
+  @JsonTypeName("resource.create-or-update")
   record CreateOrUpdate(
       ResourceName name, Optional<Rank> rank, ActorSpec spec, ActorRef<ResourceState> replyTo)
       implements ResourceMessage {}
@@ -43,12 +45,14 @@ public sealed interface ResourceMessage extends ProcMessage {
    * @param params serialized parameters of the type
    * @param shape shape of the world, from which the actor derives its coordinates
    */
+  @JsonTypeName("resource.actor-spec")
   record ActorSpec(String actorType, Payload params, Shape shape) {}
 
   /**
    * Stops a resource. There is no reply. Has no effect if the resource is unknown, has stopped or
    * failed to start.
    */
+  @JsonTypeName("resource.stop")
   record Stop(ResourceName name, String reason) implements ResourceMessage {}
 
   /**
@@ -56,6 +60,7 @@ public sealed interface ResourceMessage extends ProcMessage {
    *
    * @param timeout how long the actors may take; by default {@code mesh.proc.stop-actor-timeout}
    */
+  @JsonTypeName("resource.stop-all")
   record StopAll(String reason, Optional<Duration> timeout) implements ResourceMessage {
     public StopAll {
       timeout.ifPresent(Timeouts::check);
@@ -70,6 +75,7 @@ public sealed interface ResourceMessage extends ProcMessage {
    * Requests the status of a resource. The immediate reply is {@link RankStatus}, which is empty
    * for an unknown name.
    */
+  @JsonTypeName("resource.get-rank-status")
   record GetRankStatus(ResourceName name, ActorRef<RankStatus> replyTo)
       implements ResourceMessage {}
 
@@ -77,6 +83,7 @@ public sealed interface ResourceMessage extends ProcMessage {
    * Requests the state of a resource. The immediate reply is {@link ResourceState}; the status of
    * an unknown name is NotExist.
    */
+  @JsonTypeName("resource.get-state")
   record GetState(ResourceName name, ActorRef<ResourceState> replyTo) implements ResourceMessage {}
 
   /**
@@ -88,6 +95,7 @@ public sealed interface ResourceMessage extends ProcMessage {
    *
    * @param spawnId if present, the lifetime of an actor from another spawn does not change
    */
+  @JsonTypeName("resource.keepalive-get-state")
   record KeepaliveGetState(
       ResourceName name,
       Optional<String> spawnId,
@@ -106,6 +114,7 @@ public sealed interface ResourceMessage extends ProcMessage {
   }
 
   /** The name of a resource on a proc. The resource's actor has the same name. */
+  @JsonTypeName("resource.name")
   record ResourceName(@JsonValue String value) implements Comparable<ResourceName> {
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public ResourceName {
@@ -132,14 +141,17 @@ public sealed interface ResourceMessage extends ProcMessage {
    * @param actor empty when the actor was never started
    * @param timestamp time of the last change on the proc's clock
    */
+  @JsonTypeName("resource.resource-state")
   record ResourceState(
       ResourceName name, Status status, Optional<ActorState> actor, Instant timestamp)
       implements ProtocolMessage {
     /** The actor of a resource. */
+    @JsonTypeName("resource.resource-state.actor-state")
     public record ActorState(
         ActorId actorId, Rank createRank, List<ActorSupervisionEvent> supervisionEvents) {}
   }
 
   /** The status of a resource on one rank. Empty when the resource is unknown. */
+  @JsonTypeName("resource.rank-status")
   record RankStatus(ValueOverlay<Status> overlay) implements ProtocolMessage {}
 }

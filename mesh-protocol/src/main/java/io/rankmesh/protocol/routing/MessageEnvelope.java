@@ -1,5 +1,6 @@
 package io.rankmesh.protocol.routing;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.internal.protocol.AskFailure;
 import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.topology.ActorId;
@@ -34,6 +35,7 @@ public record MessageEnvelope(
    * @param replyTo present in a request
    * @param inReplyTo present in a reply: the {@linkplain ReplyAddress#ask id} of its ask
    */
+  @JsonTypeName("envelope.headers")
   public record Headers(
       Labels labels,
       Optional<Slice> cast,
@@ -62,6 +64,7 @@ public record MessageEnvelope(
    * @param isLongRunning whether the ask waits for a whole job or task, so that a planned stop does
    *     not wait for its reply
    */
+  @JsonTypeName("envelope.reply-address")
   public record ReplyAddress(
       String node,
       String ask,

@@ -2,6 +2,7 @@ package io.rankmesh.protocol.routing;
 
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.List;
  * @param attachments large parts of the value, to which {@code bytes} refers by index. They are
  *     passed on without copying, like the out-of-band buffers of Python's pickle (PEP 574).
  */
+@JsonTypeName("payload")
 public record Payload(int serializerId, String manifest, byte[] bytes, List<byte[]> attachments) {
   public Payload {
     requireNonNull(manifest, "the serializer's manifest is null");

@@ -2,6 +2,7 @@ package io.rankmesh.protocol.system;
 
 import akka.actor.typed.ActorRef;
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.host.ClusterNode;
@@ -26,6 +27,7 @@ public sealed interface HostReport extends SystemMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host-report.proc-loading")
   record ProcLoading(ProcId proc, long incarnation, String progress) implements HostReport {}
 
   /**
@@ -35,6 +37,7 @@ public sealed interface HostReport extends SystemMessage {
    * @param mustRejoin whether the proc has joined an earlier control plane, but not this one. Its
    *     start is then over, so the host no longer limits it.
    */
+  @JsonTypeName("host-report.proc-started")
   record ProcStarted(ProcId proc, long incarnation, String hostNode, long pid, boolean mustRejoin)
       implements HostReport {}
 
@@ -43,6 +46,7 @@ public sealed interface HostReport extends SystemMessage {
    * proc did not join in time. The host sends this report in {@link AckRequested}, once per
    * incarnation, and again whenever SpawnProc is repeated afterwards.
    */
+  @JsonTypeName("host-report.proc-exited")
   record ProcExited(ProcId proc, long incarnation, ProcExit exit) implements ExitReport {}
 
   /**
@@ -53,6 +57,7 @@ public sealed interface HostReport extends SystemMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host-report.proc-responsiveness")
   record ProcResponsiveness(ProcId proc, long incarnation, boolean isResponsive)
       implements HostReport {}
 
@@ -64,6 +69,7 @@ public sealed interface HostReport extends SystemMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host-report.proc-warning")
   record ProcWarning(ProcId proc, long incarnation, String warning) implements HostReport {}
 
   /**
@@ -72,6 +78,7 @@ public sealed interface HostReport extends SystemMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host-report.procs-started")
   record ProcsStarted(ProcIncarnations procs, String hostNode, long pid) implements HostReport {}
 
   /**
@@ -80,12 +87,14 @@ public sealed interface HostReport extends SystemMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host-report.procs-exited")
   record ProcsExited(ProcIncarnations procs, ProcExit exit) implements ExitReport {}
 
   /**
    * A report that procs have exited. It must not be lost, because nothing else would detect the
    * exit.
    */
+  @JsonTypeName("host-report.exit-report")
   sealed interface ExitReport extends HostReport {}
 
   /**
@@ -96,6 +105,7 @@ public sealed interface HostReport extends SystemMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host-report.ack-requested")
   record AckRequested(ExitReport report, ActorRef<Ack> replyTo) implements HostReport {}
 
   /**
@@ -107,6 +117,7 @@ public sealed interface HostReport extends SystemMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host-report.leaving")
   record Leaving(ClusterNode node, ActorRef<Ack> replyTo) implements HostReport {}
 
   /**
@@ -117,6 +128,7 @@ public sealed interface HostReport extends SystemMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host-report.about-to-leave")
   record AboutToLeave(ClusterNode node, ActorRef<Ack> replyTo) implements HostReport {}
 
   /**
@@ -130,6 +142,7 @@ public sealed interface HostReport extends SystemMessage {
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("host-report.procs-stopped")
   record ProcsStopped(
       ProcIncarnations procs, long nodeUid, List<ProcStopResult> others, ActorRef<Ack> replyTo)
       implements HostReport {

@@ -1,6 +1,9 @@
 package io.rankmesh.protocol.system;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
+
 /** How the lifecycles of a proc and the system depend on each other. */
+@JsonTypeName("proc-lifecycle")
 public enum ProcLifecycle {
   /**
    * The loss of the proc has no consequences. A proc that joins with this lifecycle can be reached

@@ -1,5 +1,6 @@
 package io.rankmesh.protocol.system;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.topology.Incarnation;
@@ -12,6 +13,7 @@ import java.util.List;
  *
  * @param failedActors one entry per failure; an actor that failed several times has several entries
  */
+@JsonTypeName("proc-supervision-state")
 public record ProcSupervisionState(
     ProcId proc,
     Incarnation incarnation,

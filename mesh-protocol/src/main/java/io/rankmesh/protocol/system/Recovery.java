@@ -1,10 +1,13 @@
 package io.rankmesh.protocol.system;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.time.Duration;
 
 /** The policy for a world that has lost procs. */
+@JsonTypeName("recovery")
 public sealed interface Recovery {
   /** Evicts the world unless the lost procs return in time. */
+  @JsonTypeName("recovery.evict")
   record Evict() implements Recovery {
     @Override
     public String toString() {
@@ -21,6 +24,7 @@ public sealed interface Recovery {
    * @param isJoint whether the loss of a rank restarts all ranks. {@code maxRestarts} then limits
    *     the restarts of the world.
    */
+  @JsonTypeName("recovery.respawn")
   record Respawn(int maxRestarts, Duration window, boolean isJoint) implements Recovery {
     public Respawn {
       if (maxRestarts < 1 || window.isZero() || window.isNegative()) {

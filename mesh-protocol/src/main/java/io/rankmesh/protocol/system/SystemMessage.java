@@ -2,6 +2,7 @@ package io.rankmesh.protocol.system;
 
 import akka.actor.typed.ActorRef;
 import akka.annotation.InternalApi;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldCause;
@@ -83,6 +84,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * @param pid operating system process id of the proc
    * @param hasHost whether a host has started the proc. It can then only join an existing world.
    */
+  @JsonTypeName("system.join")
   record Join(
       ProcId proc,
       Incarnation incarnation,
@@ -107,12 +109,14 @@ public sealed interface SystemMessage extends ProtocolMessage
    * message and repeats it until it receives an {@link UpsertWorldReply}. A request for a world
    * that already exists or has terminated is refused.
    */
+  @JsonTypeName("system.upsert-world")
   record UpsertWorld(WorldRequest request, ActorRef<UpsertWorldReply> replyTo) implements Call {}
 
   /**
    * Requests the state of the matching worlds. Clients send this message and repeat it until they
    * receive a reply. The reply is a {@link SystemSnapshot}.
    */
+  @JsonTypeName("system.snapshot")
   record Snapshot(SnapshotFilter filter, ActorRef<SystemSnapshot> replyTo) implements Call {}
 
   /**
@@ -123,6 +127,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    *
    * @param gracePeriod replaces the grace periods of the worlds
    */
+  @JsonTypeName("system.stop")
   record Stop(
       StopScope scope,
       Optional<Duration> gracePeriod,
@@ -139,6 +144,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * repeats it until it receives an {@link Ack}. The control plane also acknowledges reports of
    * procs that it does not supervise; they change nothing.
    */
+  @JsonTypeName("system.report-supervision")
   record ReportSupervision(ProcSupervisionState state, ActorRef<Ack> replyTo)
       implements SystemMessage {}
 
@@ -146,6 +152,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * Requests the health of a world's procs. The reply is a {@link WorldSupervisionReply}. Each
    * repetition gets a reply.
    */
+  @JsonTypeName("system.query-supervision")
   record QuerySupervision(WorldId world, ActorRef<WorldSupervisionReply> replyTo) implements Call {}
 
   /**
@@ -153,6 +160,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * its route to another one sends this message once. There is no reply. The control plane then
    * checks the proc.
    */
+  @JsonTypeName("system.report-unreachable")
   record ReportUnreachable(ProcId proc) implements SystemMessage {}
 
   // Extensions for hosts and procs
@@ -172,6 +180,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("system.join-local")
   record JoinLocal(
       ProcIncarnations procs,
       long nodeUid,
@@ -209,6 +218,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    *     {@code user}. If the asker's world has stopped, the asker gets no address in a later world
    *     of the same name.
    */
+  @JsonTypeName("system.resolve")
   record Resolve(ProcIncarnation asker, ProcId proc, ActorRef<ProcMessage> replyTo)
       implements Request {}
 
@@ -219,6 +229,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("system.report-checkpoint")
   record ReportCheckpoint(ProcIncarnation proc, String checkpoint) implements SystemMessage {}
 
   // Extensions for clients
@@ -230,6 +241,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("system.compare-world")
   record CompareWorld(WorldRequest request, ActorRef<WorldComparison> replyTo) implements Call {}
 
   /**
@@ -254,6 +266,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("system.subscribe")
   record Subscribe(
       SnapshotFilter filter,
       boolean isRecorder,
@@ -269,6 +282,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("system.unsubscribe")
   record Unsubscribe(ActorRef<Notification> subscriber) implements Request {}
 
   /**
@@ -279,6 +293,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("system.apply-change")
   record ApplyChange(String id, Change change, ActorRef<ChangeReply> replyTo) implements Call {}
 
   /**
@@ -288,6 +303,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("system.get-progress")
   record GetProgress(Generation generation, ActorRef<Progress> replyTo) implements Call {}
 
   /**
@@ -297,6 +313,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("system.backup")
   record Backup(ActorRef<Records> replyTo) implements Call {}
 
   /**
@@ -307,6 +324,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("system.records")
   record Records(String mesh, Epoch epoch, List<Payload> worlds) implements ProtocolMessage {}
 
   // Extensions for the history of worlds
@@ -320,6 +338,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("system.read-history")
   record ReadHistory(HistoryQuery query, ActorRef<HistoryReply> replyTo)
       implements Call, Notification.ForRecorder {}
 
@@ -332,6 +351,7 @@ public sealed interface SystemMessage extends ProtocolMessage
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("system.report-result")
   record ReportResult(WorldRef world, WorldProblems failure)
       implements Request, Notification.ForRecorder {}
 
@@ -342,5 +362,6 @@ public sealed interface SystemMessage extends ProtocolMessage
    * @hidden
    */
   @InternalApi
+  @JsonTypeName("system.mark-failed")
   record MarkFailed(String id, WorldCause cause) implements Request, Notification.ForRecorder {}
 }

@@ -1,5 +1,6 @@
 package io.rankmesh.protocol.system;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.topology.WorldId;
@@ -7,11 +8,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** The control plane's reply to {@code SystemMessage.UpsertWorld}, a request to create a world. */
+@JsonTypeName("upsert-world-reply")
 public sealed interface UpsertWorldReply extends ProtocolMessage {
   /** The world was created, and its procs are being started. */
+  @JsonTypeName("upsert-world-reply.accepted")
   record Accepted(WorldId world) implements UpsertWorldReply {}
 
   /** The request was refused and changed nothing. */
+  @JsonTypeName("upsert-world-reply.refused")
   record Refused(Refusal refusal) implements UpsertWorldReply {}
 
   /**
@@ -21,5 +25,6 @@ public sealed interface UpsertWorldReply extends ProtocolMessage {
    * @param silence time since the creator has renewed its subscription; empty if it is known to be
    *     gone
    */
+  @JsonTypeName("upsert-world-reply.name-taken")
   record NameTaken(Refusal refusal, Optional<Duration> silence) implements UpsertWorldReply {}
 }

@@ -2,6 +2,7 @@ package io.rankmesh.protocol.system;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.Environment.Exec;
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
  * @param creator subscriber to world events whose subscription keeps the world running; empty if
  *     the world runs until it is stopped
  */
+@JsonTypeName("world-request")
 public record WorldRequest(
     WorldUid uid,
     WorldId world,

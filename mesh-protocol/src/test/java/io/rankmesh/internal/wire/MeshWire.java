@@ -95,7 +95,7 @@ final class MeshWire {
 
   /** Reads {@code tree} as if another node had sent it as a {@code type}. */
   Object read(JsonNode tree, Class<?> type) {
-    return read(tree, type.getName());
+    return read(tree, WireNames.of(type).orElseThrow());
   }
 
   Object read(JsonNode tree, String manifest) {

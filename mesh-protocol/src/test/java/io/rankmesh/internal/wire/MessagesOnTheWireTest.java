@@ -80,7 +80,7 @@ class MessagesOnTheWireTest {
       List<RecordComponent> components = List.of(value.getClass().getRecordComponents());
       assertThat(tree.fieldNames())
           .toIterable()
-          .filteredOn(field -> !field.equals("type"))
+          .filteredOn(field -> !field.equals("@type"))
           .containsExactlyInAnyOrderElementsOf(
               components.stream().map(RecordComponent::getName).toList());
       components.forEach(

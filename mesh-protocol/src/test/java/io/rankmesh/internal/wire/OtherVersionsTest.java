@@ -5,14 +5,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.Status;
 import io.rankmesh.admin.ActorInfo;
+import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcSnapshot;
+import io.rankmesh.admin.WorldCause;
+import io.rankmesh.internal.protocol.AskFailure;
 import io.rankmesh.protocol.proc.IntrospectMessage.IntrospectReply;
+import io.rankmesh.protocol.system.HostReport;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.service.WaitReason;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
+import java.io.NotSerializableException;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.time.Instant;
@@ -81,26 +89,54 @@ class OtherVersionsTest {
                 Instant.EPOCH));
     ObjectNode tree = wire.tree(node);
     ObjectNode status = tree.withObject("/info").putObject("status");
-    status.put("colour", "blue").put("reason", "out of memory").put("type", "Failed");
+    status.put("colour", "blue").put("reason", "out of memory").put("@type", "status.failed");
     status.put("retries", 3);
 
     assertThat(wire.read(tree, IntrospectReply.ActorNode.class)).isEqualTo(node);
   }
 
   @Test
-  @DisplayName("SY-7: an unknown message class is refused, and the error contains its name")
+  @DisplayName("SY-7: an unknown message is refused, and the error contains its name")
   void unknownMessagesAreRefused() {
-    assertThatThrownBy(() -> wire.read(wire.tree(MESSAGE), "io.rankmesh.protocol.system.Teleport"))
-        .isInstanceOf(Exception.class)
-        .hasMessageContaining("io.rankmesh.protocol.system.Teleport");
+    assertThatThrownBy(() -> wire.read(wire.tree(MESSAGE), "system.teleport"))
+        .isInstanceOf(NotSerializableException.class)
+        .hasMessageContainingAll("system.teleport", "newer Rankmesh");
   }
 
   @Test
-  @DisplayName("SY-7: an unknown variant is refused, and the error contains its name")
+  @DisplayName("SY-7: unknown causes and reasons do not hide the rest of a message")
+  void unknownCausesAreReadAsUnrecognized() {
+    WorldCause unplaced = new WorldCause.Unplaced(RankSet.range(0, 1), WaitReason.NO_ROOM, true);
+    ObjectNode reason = wire.tree(new SystemMessage.MarkFailed("id", unplaced));
+    ObjectNode cause = reason.deepCopy();
+    reason.withObject("/cause").put("reason", "NO_GPU");
+    cause.withObject("/cause").put("@type", "world-cause.too-hot");
+    ObjectNode failure = wire.tree(AskFailure.of(3, AskFailure.STOPPED));
+    failure.withObject("/cause").put("@type", "failure.throttled");
+    ProcId proc = ProcId.parse("train[3]");
+    ProcExit hung = new ProcExit(new ProcExit.Outcome.Hung(), List.of("last words"));
+    ObjectNode exit = wire.tree(new HostReport.ProcExited(proc, 1, hung));
+    exit.withObject("/exit/outcome").put("@type", "exit.disk-full");
+
+    assertThat(wire.read(reason, SystemMessage.MarkFailed.class))
+        .extracting("cause")
+        .isEqualTo(new WorldCause.Unplaced(RankSet.range(0, 1), WaitReason.UNRECOGNIZED, true));
+    assertThat(wire.read(cause, SystemMessage.MarkFailed.class))
+        .isEqualTo(new SystemMessage.MarkFailed("id", new WorldCause.Unrecognized()));
+    assertThat(wire.read(failure, AskFailure.class))
+        .isEqualTo(AskFailure.of(3, new FailureCause.Unrecognized()));
+    assertThat(wire.read(exit, HostReport.ProcExited.class))
+        .extracting("exit")
+        .isEqualTo(new ProcExit(new ProcExit.Outcome.Unrecognized(), List.of("last words")));
+  }
+
+  @Test
+  @DisplayName(
+      "SY-7: an unknown variant that can't be ignored is refused, and the error contains its name")
   void unknownVariantsAreRefused() {
     SystemMessage.Stop stop = (SystemMessage.Stop) wire.samples(SystemMessage.Stop.class).get(0);
     ObjectNode tree = wire.tree(stop);
-    tree.putObject("scope").put("type", "HalfOfThem");
+    tree.putObject("scope").put("@type", "HalfOfThem");
 
     assertThatThrownBy(() -> wire.read(tree, SystemMessage.Stop.class))
         .isInstanceOf(Exception.class)

@@ -33,16 +33,6 @@ final class ProtocolTypes {
         .toList();
   }
 
-  /**
-   * Returns each sealed interface that is the type of a record's component. These are serialized
-   * with a {@code "type"} property. Names are excluded, because they are serialized as text.
-   */
-  static Set<Class<?>> unions() {
-    Set<Class<?>> unions = new LinkedHashSet<>();
-    ALL.stream().filter(Class::isRecord).forEach(record -> collectUnions(record, unions));
-    return unions;
-  }
-
   /** Returns the unions among the components of {@code record}, at any depth. */
   static Set<Class<?>> unionsIn(Class<?> record) {
     Set<Class<?>> unions = new LinkedHashSet<>();

@@ -50,7 +50,7 @@ import java.util.stream.Stream;
  * component at least once. A sealed interface has the samples of all its variants. An Optional, a
  * List and a Set also have an empty sample.
  */
-final class Samples {
+public final class Samples {
   private static final Shape SHAPE = Shape.parse("host=2,slot=3");
   private static final Map<Class<?>, List<?>> KNOWN =
       Map.ofEntries(
@@ -128,6 +128,8 @@ final class Samples {
               List.of(
                   new CodeJar("app.jar", "0123456789abcdef".repeat(4), 1),
                   new CodeJar("", "f".repeat(64), Long.MAX_VALUE))),
+          Map.entry(int[].class, List.of(new int[] {0, 7}, new int[0])),
+          Map.entry(long[].class, List.of(new long[] {0, 7}, new long[0])),
           Map.entry(byte[].class, List.of(new byte[] {0, -1, 127}, new byte[0])),
           Map.entry(
               Payload.class,
@@ -138,12 +140,12 @@ final class Samples {
   private final ActorRef<?> reference;
 
   /** Uses {@code reference} for each actor reference. */
-  Samples(ActorRef<?> reference) {
+  public Samples(ActorRef<?> reference) {
     this.reference = reference;
   }
 
   /** Returns at least one sample of {@code type}. */
-  List<Object> of(Type type) {
+  public List<Object> of(Type type) {
     if (type instanceof ParameterizedType generic) {
       return ofGeneric((Class<?>) generic.getRawType(), generic.getActualTypeArguments());
     }
@@ -249,6 +251,7 @@ final class Samples {
             .toArray(Class<?>[]::new);
     try {
       Constructor<?> constructor = record.getDeclaredConstructor(types);
+      constructor.setAccessible(true);
       return constructor.newInstance(arguments);
     } catch (InvocationTargetException e) {
       throw new IllegalArgumentException(

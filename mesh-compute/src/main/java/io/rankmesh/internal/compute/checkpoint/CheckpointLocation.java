@@ -1,6 +1,6 @@
 package io.rankmesh.internal.compute.checkpoint;
 
-import io.rankmesh.actor.MeshSerializable;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.compute.CheckpointException;
 import io.rankmesh.compute.CheckpointOption;
 import io.rankmesh.internal.compute.closure.CodeServer.ProgramDigests;
@@ -20,12 +20,12 @@ import org.slf4j.LoggerFactory;
  * @param acceptedChanges the values of {@code MESH_ACCEPT_CHANGE}, with which the user keeps the
  *     work of a changed program; see {@link ProvenanceFile}
  */
+@JsonTypeName("checkpoint-location")
 public record CheckpointLocation(
     String path,
     List<CheckpointOption> options,
     ProgramDigests provenance,
-    List<String> acceptedChanges)
-    implements MeshSerializable {
+    List<String> acceptedChanges) {
   /** The logger of the progress messages that {@code mesh run} shows. */
   private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
 

@@ -2,7 +2,7 @@ package io.rankmesh.internal.compute.closure;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import io.rankmesh.actor.MeshSerializable;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.internal.compute.transport.LargeValues;
 import java.time.Duration;
 
@@ -17,14 +17,14 @@ import java.time.Duration;
  * @param isOfShell whether the function was typed into JShell
  * @param sessionTimeout how long a rank keeps the {@link Session} of a driver that is silent
  */
+@JsonTypeName("closure")
 public record Closure(
     byte[] bytes,
     ActorRef<CodeServer.Command> driver,
     String source,
     int version,
     boolean isOfShell,
-    Duration sessionTimeout)
-    implements MeshSerializable {
+    Duration sessionTimeout) {
   /**
    * Returns a copy to send to the ranks, in which a large function is replaced by a reference. The
    * ranks can fetch the function until this closure is garbage collected.

@@ -7,6 +7,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Behaviors;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.actor.MeshSerializable;
@@ -70,6 +71,7 @@ public final class CodeServer implements Extension {
   private int version;
 
   /** A message from a rank. */
+  @JsonTypeName("closure.command")
   public sealed interface Command extends MeshSerializable, DeadLetterSuppression {}
 
   /**
@@ -79,8 +81,10 @@ public final class CodeServer implements Extension {
    * @param source the {@link Closure#source} of the function
    * @param name the name of a class, or the id of a {@link StateKey}
    */
+  @JsonTypeName("closure.fetch")
   record Fetch(Kind kind, String source, String name, ActorRef<Fetched> replyTo)
       implements Command {
+    @JsonTypeName("closure.fetch.kind")
     enum Kind {
       CLASS,
       /** The {@link Fingerprint} of a class, with a checksum for each library that it uses. */
@@ -92,6 +96,7 @@ public final class CodeServer implements Extension {
   }
 
   /** The reply to {@link Fetch}; without bytes if the driver has none, or can't send them. */
+  @JsonTypeName("closure.fetched")
   record Fetched(byte[] bytes) implements MeshSerializable {}
 
   /**
@@ -107,6 +112,7 @@ public final class CodeServer implements Extension {
    * A rank has discarded a RankLocal's value after an edit in JShell. The driver logs that once for
    * all ranks.
    */
+  @JsonTypeName("closure.discarded")
   record Discarded(String key, String why) implements Command {}
 
   /**
@@ -144,7 +150,9 @@ public final class CodeServer implements Extension {
    * @param inputs the digests of its code and inputs, by a description such as {@code class Job}
    * @param values the digest of each captured value, which only serves to name those that differ
    */
+  @JsonTypeName("closure.program-digests")
   public record ProgramDigests(Map<String, String> inputs, Map<String, NamedDigest> values) {
+    @JsonTypeName("closure.program-digests.named-digest")
     public record NamedDigest(String name, long digest) {}
   }
 

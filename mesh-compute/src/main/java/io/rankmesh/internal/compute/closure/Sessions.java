@@ -6,6 +6,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.Behaviors;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.time.Timers;
@@ -24,10 +25,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * times out, or when the proc stops. A stopping proc therefore waits while the sessions' RankLocal
  * values are closed.
  */
-final class Sessions {
+public final class Sessions {
   static final String NAME = "compute-sessions";
 
-  sealed interface Command extends MeshSerializable, DeadLetterSuppression {}
+  sealed interface Command extends DeadLetterSuppression {}
 
   /**
    * Tells a proc to keep a driver's {@link Session}, if it has one, for another session timeout.
@@ -37,13 +38,15 @@ final class Sessions {
    *     lost, their values stay until the session ends.
    * @param isLast whether the driver is exiting, which ends the session
    */
+  @JsonTypeName("session.renew")
   record Renew(
       ActorRef<CodeServer.Command> driver,
       List<String> unreachable,
       boolean isLast,
       ActorRef<Renewed> replyTo)
-      implements Command {}
+      implements Command, MeshSerializable {}
 
+  @JsonTypeName("session.renewed")
   record Renewed() implements MeshSerializable {}
 
   private record Used(ActorRef<CodeServer.Command> driver) implements Command {}

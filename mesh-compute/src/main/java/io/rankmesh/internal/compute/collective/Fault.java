@@ -2,7 +2,7 @@ package io.rankmesh.internal.compute.collective;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.actor.MeshSerializable;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.compute.RankException;
 import io.rankmesh.internal.compute.closure.RankScope;
 import io.rankmesh.internal.compute.transport.TransferException;
@@ -16,8 +16,8 @@ import java.util.Optional;
  * @param isLoss whether a process or connection was lost, so that another attempt may succeed
  * @param text starts with the name of that rank
  */
-public record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thrown)
-    implements MeshSerializable {
+@JsonTypeName("fault")
+public record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thrown) {
   public static Fault threw(ProcId proc, Throwable exception) {
     boolean isOfState = exception instanceof RankScope.InitializerException;
     Throwable cause = isOfState ? requireNonNull(exception.getCause()) : exception;

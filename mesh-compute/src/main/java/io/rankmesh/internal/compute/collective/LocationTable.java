@@ -1,5 +1,6 @@
 package io.rankmesh.internal.compute.collective;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.List;
 
 /**
@@ -8,6 +9,7 @@ import java.util.List;
  *
  * @param nodes the position of each member's address in {@code addresses}
  */
+@JsonTypeName("location-table")
 public record LocationTable(List<String> addresses, int[] nodes, long[] ids) {
   public static LocationTable of(List<Location> members) {
     List<String> addresses = members.stream().map(Location::address).distinct().toList();

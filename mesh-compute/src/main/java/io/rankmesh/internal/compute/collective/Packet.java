@@ -2,6 +2,7 @@ package io.rankmesh.internal.compute.collective;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.internal.compute.transport.Elements;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -28,6 +29,7 @@ public record Packet(byte[] bytes, Optional<Elements> elements) {
    * @param source rank of the sender in its world
    * @param group identifies the {@link Group}
    */
+  @JsonTypeName("packet.stream")
   record Stream(int source, String group, int tag) {}
 
   /**

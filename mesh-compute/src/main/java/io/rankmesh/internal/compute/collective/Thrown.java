@@ -2,7 +2,7 @@ package io.rankmesh.internal.compute.collective;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.actor.MeshSerializable;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.compute.RemoteException;
 import io.rankmesh.internal.error.Throwables;
 import java.util.ArrayList;
@@ -14,7 +14,8 @@ import java.util.List;
  *
  * @param chain the exception, then its causes
  */
-record Thrown(List<Link> chain) implements MeshSerializable {
+@JsonTypeName("thrown")
+record Thrown(List<Link> chain) {
   private static final int MAX_CAUSES = 16;
   private static final int MAX_FRAMES = 256;
 
@@ -22,6 +23,7 @@ record Thrown(List<Link> chain) implements MeshSerializable {
   private static final int MAX_TEXT = 16_384;
 
   /** One exception of the chain; {@code text} is its {@code toString}. */
+  @JsonTypeName("thrown.link")
   record Link(String className, String text, List<Frame> frames) {
     /**
      * Returns whether this exception adds nothing to its cause. That includes the
@@ -35,6 +37,7 @@ record Thrown(List<Link> chain) implements MeshSerializable {
   }
 
   /** A {@link StackTraceElement}; {@code file} is empty if it is unknown. */
+  @JsonTypeName("thrown.frame")
   record Frame(String className, String method, String file, int line) {
     static Frame of(StackTraceElement frame) {
       String file = frame.getFileName() == null ? "" : frame.getFileName();

@@ -8,6 +8,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.MeshException;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
@@ -33,8 +34,8 @@ import java.util.concurrent.CountDownLatch;
 
 /** Runs one {@link Attempt} of a job on one rank, for the {@link Job} on the caller's node. */
 public final class JobMember {
-  static final ActorType<Command, Params> TYPE =
-      ActorType.of("compute-job", Command.class, Params.class, JobMember::create);
+  public static final ActorType<Command, Params> TYPE =
+      ActorType.of("compute-job", Command.class, Params.class, JobMember::create).unqualified();
 
   /**
    * How long the function of an aborted attempt may take to end by itself before it is interrupted.
@@ -53,6 +54,7 @@ public final class JobMember {
    * @param id a result of {@code Claim.newRun}
    * @param function a {@code RankFunction} if it has a result, else a {@link RankProcedure}
    */
+  @JsonTypeName("job.spec")
   public record Spec(
       String id, Closure function, boolean hasResult, Optional<CheckpointLocation> checkpoints) {}
 
@@ -61,9 +63,10 @@ public final class JobMember {
    *
    * @param checkpoint the number of the last checkpoint that an earlier attempt has reported
    */
+  @JsonTypeName("job.params")
   record Params(Spec job, int attempt, Optional<Long> checkpoint) implements MeshSerializable {}
 
-  sealed interface Command extends MeshSerializable, DeadLetterSuppression {}
+  sealed interface Command extends DeadLetterSuppression {}
 
   /**
    * Asks for the {@link Location} at which this member receives data from other ranks. It replies
@@ -71,23 +74,28 @@ public final class JobMember {
    *
    * @param needsPort whether the job has members on other nodes
    */
+  @JsonTypeName("job.prepare")
   record Prepare(boolean needsPort, Duration patience, ActorRef<Readiness> replyTo)
-      implements Command {}
+      implements Command, MeshSerializable {}
 
   /** The reply to {@link Prepare}. */
+  @JsonTypeName("job.readiness")
   sealed interface Readiness extends MeshSerializable {
+    @JsonTypeName("job.readiness.ready")
     record Ready(Location location) implements Readiness {}
 
     /**
      * The member is not ready, because its rank still runs the job's function from the previous
      * attempt.
      */
+    @JsonTypeName("job.readiness.busy")
     record Busy() implements Readiness {}
 
     /**
      * The member is not ready, because its node can't open the port for direct connections between
      * ranks.
      */
+    @JsonTypeName("job.readiness.no-port")
     record NoPort(String why) implements Readiness {}
   }
 
@@ -95,7 +103,8 @@ public final class JobMember {
    * Starts the job's function on this rank, and replies when it has ended. A repeated Run only
    * replaces {@code replyTo}.
    */
-  record Run(LocationTable table, ActorRef<Outcome> replyTo) implements Command {}
+  @JsonTypeName("job.run")
+  record Run(LocationTable table, ActorRef<Outcome> replyTo) implements Command, MeshSerializable {}
 
   /**
    * Asks the member with index 0 to report its next checkpoint. With it, the {@link Job} also
@@ -103,16 +112,20 @@ public final class JobMember {
    *
    * @param known the last {@link AtCheckpoint} that the job has received
    */
-  record AwaitCheckpoint(Optional<Long> known, ActorRef<AtCheckpoint> replyTo) implements Command {}
+  @JsonTypeName("job.await-checkpoint")
+  record AwaitCheckpoint(Optional<Long> known, ActorRef<AtCheckpoint> replyTo)
+      implements Command, MeshSerializable {}
 
   /**
    * Tells the {@link Job} the number of the checkpoint that was found or committed, or 0 for none.
    * The job's function waits for the acknowledgement, so the number survives the loss of all ranks.
    */
+  @JsonTypeName("job.at-checkpoint")
   record AtCheckpoint(long number) implements MeshSerializable {}
 
   /** Asks what the job's function is doing, to diagnose a {@link Hang}. Answered at once. */
-  record GetStatus(ActorRef<Status> replyTo) implements Command {}
+  @JsonTypeName("job.get-status")
+  record GetStatus(ActorRef<Status> replyTo) implements Command, MeshSerializable {}
 
   /**
    * The reply to {@link GetStatus}.
@@ -121,6 +134,7 @@ public final class JobMember {
    * @param awaited the ranks of the world that it waits for in a collective, send or receive
    * @param frames the lines of its stack, innermost first
    */
+  @JsonTypeName("job.status")
   record Status(boolean isRunning, RankSet awaited, List<String> frames)
       implements MeshSerializable {
     static final Status ENDED = new Status(false, RankSet.none(), List.of());
@@ -134,9 +148,11 @@ public final class JobMember {
    * Aborts the job's function on this rank: makes its communication with other ranks fail, and
    * later interrupts it. Replies when the function has ended, or soon after the interrupt.
    */
-  record Abort(Fault fault, ActorRef<Aborted> replyTo) implements Command {}
+  @JsonTypeName("job.abort")
+  record Abort(Fault fault, ActorRef<Aborted> replyTo) implements Command, MeshSerializable {}
 
   /** The reply to {@link Abort}, with {@link Attempt#faults}. */
+  @JsonTypeName("job.aborted")
   record Aborted(List<Fault> faults) implements MeshSerializable {}
 
   private record Prepared(Prepare request, boolean isBusy) implements Command {}
@@ -154,6 +170,7 @@ public final class JobMember {
   private record AnswerAbort() implements Command {}
 
   /** How an attempt has ended on one rank. */
+  @JsonTypeName("job.outcome")
   public sealed interface Outcome extends MeshSerializable {
     /**
      * Returns the outcome to send to the driver, with a large result replaced by a reference. The
@@ -197,12 +214,14 @@ public final class JobMember {
   }
 
   /** The function has returned. {@code result} is serialized, and empty for a procedure. */
+  @JsonTypeName("job.returned")
   public record Returned(byte[] result) implements Outcome {}
 
   /**
    * The function has failed. {@code fault} is the first fault that this rank has seen, and may
    * blame another rank.
    */
+  @JsonTypeName("job.failed")
   public record Failed(Fault fault) implements Outcome {}
 
   private final ActorContext<Command> context;

@@ -8,6 +8,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
@@ -26,9 +27,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the tasks of a {@link TaskFarm} on one rank, one at a time. */
-final class TaskWorker {
-  static final ActorType<Command, Params> TYPE =
-      ActorType.of("compute-map", Command.class, Params.class, TaskWorker::create);
+public final class TaskWorker {
+  public static final ActorType<Command, Params> TYPE =
+      ActorType.of("compute-map", Command.class, Params.class, TaskWorker::create).unqualified();
 
   /** Time after which a worker returns the unstarted items of its batch to the {@link TaskFarm}. */
   static final Duration TIME_SLICE = Duration.ofMillis(100);
@@ -38,9 +39,10 @@ final class TaskWorker {
    *
    * @param ranks the world rank of each worker of the {@link TaskFarm}, by index
    */
+  @JsonTypeName("task.params")
   record Params(Closure function, int[] ranks) implements MeshSerializable {}
 
-  sealed interface Command extends MeshSerializable, DeadLetterSuppression {}
+  sealed interface Command extends DeadLetterSuppression {}
 
   /**
    * Runs a batch of serialized items, and replies when it has ended or {@link #TIME_SLICE} is over.
@@ -49,8 +51,9 @@ final class TaskWorker {
    *
    * @param indices the positions of the items in the input of {@code Compute.map}
    */
+  @JsonTypeName("task.run")
   record Run(long number, List<byte[]> items, List<Long> indices, ActorRef<Report> replyTo)
-      implements Command {}
+      implements Command, MeshSerializable {}
 
   private record Ended() implements Command {}
 
@@ -65,6 +68,7 @@ final class TaskWorker {
    * @param fatal why no task can succeed on this rank. That ends the {@code Compute.map} call,
    *     unless the cause is a failed transfer.
    */
+  @JsonTypeName("task.report")
   record Report(List<Outcome> outcomes, boolean isBusy, Duration elapsed, Optional<Fault> fatal)
       implements MeshSerializable {
     Report with(List<Outcome> others) {

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.protocol.service;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.service.ServiceSpec;
@@ -18,6 +19,7 @@ import java.util.stream.IntStream;
  *
  * @param replicas the name of the dimension that holds replicas, if there is one
  */
+@JsonTypeName("service-layout")
 public record ServiceLayout(Shape shape, Optional<String> replicas) {
   private static final String REPLICAS_LABEL = "mesh-replicas";
 

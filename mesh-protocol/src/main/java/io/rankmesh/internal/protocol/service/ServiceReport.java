@@ -1,5 +1,6 @@
 package io.rankmesh.internal.protocol.service;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostMessage;
 import java.time.Duration;
@@ -21,13 +22,15 @@ import java.util.Set;
  * @param isReady whether a {@link HostMessage.ServicePlan} has ever called the host ready
  * @param prepared the ranks whose prepared values wait for their members
  * @param serving the ranks whose members have started, and have not been told to stop
- * @param hung by rank, what the serving members are doing that seem to hang in a handler
+ * @param hung by rank, what the members are doing that seem to hang in a handler, also while they
+ *     are being stopped
  * @param isSettling whether a serving member has only just started, so that its start may still
  *     fail
  * @param failing the ranks whose members are on this host, and can't start or have an unusable
  *     value
  * @param stuck by rank, what the members are doing that have not stopped even after an interrupt
  */
+@JsonTypeName("service-report")
 public record ServiceReport(
     ServiceLayout layout,
     int position,
@@ -47,6 +50,7 @@ public record ServiceReport(
     Map<Integer, String> stuck) {
 
   /** The {@code epoch} and {@code number} of a plan. Each control plane counts from zero. */
+  @JsonTypeName("service-report.plan-id")
   public record PlanId(Epoch epoch, long number) {
     public static final PlanId NONE = new PlanId(new Epoch(0), 0);
 
@@ -65,6 +69,7 @@ public record ServiceReport(
    * @param overdue the ranks whose preparations have run for longer than they should
    * @param hasFinishedAny whether any rank has ever been prepared or has served on the host
    */
+  @JsonTypeName("service-report.loads")
   public record Loads(
       Set<Integer> held, Set<Integer> queued, Set<Integer> overdue, boolean hasFinishedAny) {
     public static final Loads NONE = new Loads(Set.of(), Set.of(), Set.of(), false);
@@ -77,6 +82,7 @@ public record ServiceReport(
    * @param hasCausedOutage whether that error came after the old member had stopped
    * @param isBackingOff whether it is too early to move these ranks to the host again
    */
+  @JsonTypeName("service-report.failed-starts")
   public record FailedStarts(
       Set<Integer> ranks, String error, boolean hasCausedOutage, boolean isBackingOff) {
     public static final FailedStarts NONE = new FailedStarts(Set.of(), "", false, false);
