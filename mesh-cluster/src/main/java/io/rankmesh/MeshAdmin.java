@@ -123,8 +123,7 @@ public final class MeshAdmin {
    * Returns the worlds that were stopped or evicted, newest first, each as its {@linkplain
    * FinishedWorld#summary summary}. The history is limited by {@code mesh.history}. It is kept in
    * memory, and is lost when all control plane nodes have restarted. In an application that has
-   * only run services, it begins with the first call that reads it, and begins anew when another
-   * node takes over the control plane.
+   * only run services, it begins with the first call that reads it.
    */
   public CompletableFuture<List<FinishedWorld>> finishedWorlds() {
     return client.forCaller(

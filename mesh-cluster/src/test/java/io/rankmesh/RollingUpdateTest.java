@@ -90,6 +90,19 @@ class RollingUpdateTest {
   }
 
   @Test
+  void allNodesRecordTheHistoryOnceItIsReadSoThatItSurvivesATakeover() {
+    ActorSystem<Void> first = start(ReservedPorts.next(), 1, LONG_MARGIN);
+    ActorSystem<Void> second = start(ReservedPorts.next(), 1, LONG_MARGIN);
+    assertThat(second.printTree()).doesNotContain("-> recorder");
+
+    Waiting.untilAsserted(
+        () -> {
+          get(Mesh.get(first).admin().finishedWorlds());
+          assertThat(second.printTree()).contains("-> recorder");
+        });
+  }
+
+  @Test
   @DisplayName("SA-28, AM-8: deployments fail no request, repeat none, and log no warning")
   void survivesDeployments() {
     IntStream.range(0, 3).forEach(i -> sendRequests(start(ReservedPorts.next(), 1, LONG_MARGIN)));

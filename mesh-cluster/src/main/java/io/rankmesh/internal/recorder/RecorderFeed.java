@@ -17,6 +17,7 @@ import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.WorldSubscription;
 import io.rankmesh.internal.protocol.Notification.ForRecorder;
+import io.rankmesh.internal.protocol.Notification.HistoryRead;
 import io.rankmesh.internal.settings.DowningProviders;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.protocol.system.SystemMessage.ReadHistory;
@@ -131,7 +132,7 @@ public final class RecorderFeed {
   }
 
   private Behavior<Command> onForwarded(ForRecorder message) {
-    if (message instanceof ReadHistory) {
+    if (message instanceof ReadHistory || message instanceof HistoryRead) {
       startRecorder();
     }
     recorder.ifPresent(running -> running.tell(new Recorder.Forwarded(message)));

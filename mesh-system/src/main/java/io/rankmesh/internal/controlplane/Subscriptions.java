@@ -190,6 +190,7 @@ public final class Subscriptions {
     recorders.stream()
         .filter(recorder -> recorder.path().address().hasLocalScope())
         .forEach(recorder -> recorder.tell(query));
+    tellRecorders(new Notification.HistoryRead());
   }
 
   private void deliver(ActorRef<Notification> subscriber, Notification message) {
