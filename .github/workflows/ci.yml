@@ -38,6 +38,8 @@ jobs:
       LANG: C.UTF-8
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # back to the baseline
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

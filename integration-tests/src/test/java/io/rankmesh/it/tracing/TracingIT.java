@@ -90,7 +90,8 @@ class TracingIT {
     try (Program system = Program.mesh("system", "--port=0")) {
       String seed = RunningMesh.addressOf("system", system);
       try (Program host =
-              new Installation(OLD_AGENT).start("host", "--seed", seed, "--classpath", classes);
+              new Installation(Distribution.directory(), OLD_AGENT)
+                  .start("host", "--seed", seed, "--classpath", classes);
           Program caller = start(TracedCalls.class, "-Dakka.cluster.seed-nodes.0=" + seed)) {
         assertThat(caller.awaitExit()).isZero();
         assertThat(caller.stdout().lines()).contains(ALL_RIGHT);

@@ -1,4 +1,4 @@
-package io.rankmesh.it.cluster;
+package io.rankmesh.it.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
