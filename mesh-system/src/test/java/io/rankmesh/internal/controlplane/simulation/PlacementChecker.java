@@ -7,6 +7,7 @@ import io.rankmesh.internal.controlplane.core.service.ServiceMembers;
 import io.rankmesh.internal.controlplane.core.service.ServiceWorkload;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
@@ -132,7 +133,8 @@ final class PlacementChecker {
         && usedBytes(state, host) + leftoverBytes(state, host) + rankBytes(world.id())
             <= capacity(state, host)
         && (rankBytes(world.id()) == 0
-            || ServiceWorkload.allIn(state).stream().noneMatch(PlacementChecker::waitsForRoom)
+            || ServiceWorkload.allIn(state).stream()
+                .noneMatch(any -> waitsForRoom(any) || isLosingPlace(state, any))
             || ServiceWorkload.allIn(state).stream()
                 .noneMatch(any -> isAnyRankLeaving(any, host) || holdsFormerRank(any, host)));
   }
@@ -152,6 +154,16 @@ final class PlacementChecker {
             LastPlan.of(world).unplaced().stream().map(WorldCause.Unplaced::reason),
             LastPlan.of(world).delayedMoves().stream().map(WorldCause.MoveDelayed::reason))
         .anyMatch(WaitReason.FREEING_ROOM::equals);
+  }
+
+  /**
+   * Returns whether a rank stops on a leaving host, and has no next one. It may wait for room
+   * already, which shows only when its proc has ended.
+   */
+  private static boolean isLosingPlace(MeshState state, WorldState world) {
+    return world.ranks().in(RankState.Stopping.class).stream()
+        .flatMap(slot -> world.hosts().next(slot.rank()).stream())
+        .anyMatch(state.hosts()::isGivingUpRanks);
   }
 
   /** Returns whether a host has yet to report that the memory of a rank that has left is free. */

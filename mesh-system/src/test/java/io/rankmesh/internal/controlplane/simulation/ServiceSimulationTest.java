@@ -57,6 +57,7 @@ class ServiceSimulationTest {
         116_106_496,
         118_003_327,
         118_003_796,
+        770_130_887_098L,
         927_882_377_722L
       })
   void aSeedThatHasOnceFailedPasses(long seed) {
