@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A node of an application that runs a service, and queries all its ranks without a pause. It
- * prints each failed query, and the nodes that have answered whenever they change.
+ * A node of an application that runs a service, and keeps querying all its ranks. It prints each
+ * failed query, and the nodes that have answered whenever they change.
  *
  * <p>Arguments: the name of the node, its port, the port of a seed, and the application's version.
  */
@@ -89,7 +89,7 @@ public final class ServingProgram {
       } catch (RuntimeException e) {
         System.out.println("query failed: " + e);
       }
-      Thread.sleep(5);
+      Thread.sleep(20);
     }
     lastQueryEnded.complete(Done.getInstance());
   }
