@@ -4,6 +4,10 @@ import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.testkit.typed.javadsl.FishingOutcomes;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -11,13 +15,23 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldCause;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.FeatureGate;
+import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.internal.protocol.Notification;
+import io.rankmesh.internal.protocol.WorldUpdate;
 import io.rankmesh.internal.settings.Addresses;
+import io.rankmesh.internal.wire.MessageCatalog;
+import io.rankmesh.internal.wire.ProtocolCatalog;
 import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.ProtocolMessage;
+import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -43,11 +57,23 @@ class MixedVersionsTest {
   @JsonTypeName("system.teleport")
   record Teleport() implements ProtocolMessage {}
 
+  /** Lacks the requests to the control plane, some of which it passes on to its recorders. */
+  public static final class SmallerCatalog implements MessageCatalog {
+    @Override
+    public List<Class<?>> classes() {
+      return new ProtocolCatalog()
+          .classes().stream().filter(type -> type != SystemMessage.class).toList();
+    }
+  }
+
   @BeforeEach
   void start() {
     newer = nodes.control();
     Nodes.join(newer);
-    older = nodes.client("mesh { protocol-revision = 0, release = 0.0.9 }");
+    older =
+        nodes.client(
+            "mesh { protocol-revision = 0, release = 0.0.9 }",
+            "mesh.message-catalogs.protocol = \"%s\"".formatted(SmallerCatalog.class.getName()));
     Nodes.join(newer, older);
     logged.list = new CopyOnWriteArrayList<>();
     logged.start();
@@ -102,5 +128,34 @@ class MixedVersionsTest {
     awaitLog("system.teleport", "newer Rankmesh");
     get(gate(older, 0).await(Waiting.LIMIT));
     assertThat(get(Mesh.get(older).snapshot(SnapshotFilter.all())).worlds()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SY-7: a subscriber that can't read a notification still gets the later updates")
+  void anUnknownNotificationEndsNoSubscription() {
+    Mesh mesh = Mesh.get(newer);
+    get(mesh.snapshot(SnapshotFilter.all()));
+    TestProbe<Notification> subscriber = TestProbe.create(older);
+    ActorRef<Notification> remote =
+        ActorRefResolver.get(newer)
+            .resolveActorRef(ActorRefResolver.get(older).toSerializationFormat(subscriber.ref()));
+    var controlPlane = NodeActors.receptionist(newer, Nodes.address(newer));
+    controlPlane.tell(
+        new SystemMessage.Subscribe(SnapshotFilter.all(), true, 1, Optional.empty(), remote));
+    subscriber.expectMessageClass(WorldUpdate.State.class, Waiting.LIMIT);
+
+    controlPlane.tell(new SystemMessage.MarkFailed("job", new WorldCause.JobFailed("why")));
+    Waiting.untilAsserted(
+        () ->
+            assertThat(get(Links.get(newer).report()).links())
+                .anyMatch(link -> !link.returned().isEmpty()));
+    get(mesh.requestWorld(WorldSpec.named("later").withShape("rank=1")));
+
+    subscriber.fishForMessage(
+        Waiting.LIMIT,
+        message ->
+            message instanceof WorldUpdate.Next
+                ? FishingOutcomes.complete()
+                : FishingOutcomes.continueAndIgnore());
   }
 }

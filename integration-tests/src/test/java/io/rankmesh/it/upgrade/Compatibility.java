@@ -13,10 +13,23 @@ import java.util.stream.Stream;
  * @param baseline the lines of the baseline's {@link ProtocolListing}
  */
 record Compatibility(Set<String> baseline) {
-  /** Returns each change that breaks a rule, with what to do instead. */
+  /**
+   * Returns each change that breaks a rule, with what to do instead. If types are missing, returns
+   * only those, because the other changes may follow from that.
+   */
   List<String> violations(Set<String> now) {
-    Set<String> types =
-        baseline.stream().map(line -> line.split(" ")[0]).collect(Collectors.toSet());
+    Set<String> types = typesOf(baseline);
+    Set<String> present = typesOf(now);
+    if (!present.containsAll(types)) {
+      return types.stream()
+          .filter(type -> !present.contains(type))
+          .sorted()
+          .map(
+              type ->
+                  "- %1$s\n  Older nodes still send or store this type. Keep it, under any Java name, with @JsonTypeName(\"%1$s\")."
+                      .formatted(type))
+          .toList();
+    }
     Stream<String> removed =
         baseline.stream()
             .filter(line -> !now.contains(line) && !line.startsWith("REVISION "))
@@ -26,25 +39,30 @@ record Compatibility(Set<String> baseline) {
             .filter(line -> !baseline.contains(line) && types.contains(line.split(" ")[0]))
             .flatMap(
                 line -> whyNotAdded(line, now).map(why -> "+ " + line + "\n  " + why).stream());
-    return Stream.concat(removed, added).sorted().toList();
+    return Stream.concat(removed.sorted(), added.sorted()).toList();
+  }
+
+  private static Set<String> typesOf(Set<String> lines) {
+    return lines.stream().map(line -> line.split(" ")[0]).collect(Collectors.toSet());
   }
 
   private static String whyNotRemoved(String line) {
     if (line.startsWith("PROTOCOL ")) {
       return "Nodes of the baseline refuse another protocol. If that is meant, freeze a new baseline.";
     } else if (line.startsWith("CLASS ")) {
-      return "Akka or the JDK writes the name of this class. Keep its name and its fields.";
+      return "Other versions know this class by its Java name. Keep that name, and all that is listed.";
+    } else if (line.startsWith("ORDER ")) {
+      return "Jobs send the ordinals of these constants. Keep their order.";
     } else if (line.contains(" property ")) {
       return "Older nodes need this property. Keep it and its type, and add an Optional one beside"
           + " it. To rename it in Java only, give it @JsonProperty with the old name.";
     }
-    return "Older nodes still send or store this. Keep it, with its name on the wire. The Java name"
-        + " is free to change, with @JsonTypeName on a type or @JsonProperty on a constant.";
+    return "Older nodes still send or store this. Keep it. To rename a constant in Java only, give it @JsonProperty with the old name.";
   }
 
   private Optional<String> whyNotAdded(String line, Set<String> now) {
     String[] words = line.split(" ");
-    if (words[1].equals("property") && !words[3].startsWith("Optional<")) {
+    if (words[1].equals("property") && !words[3].startsWith("Optional<") && !isRetyped(words)) {
       return Optional.of(
           "Older nodes don't send or store this property. Make it Optional, with a meaning for empty.");
     }
@@ -55,6 +73,12 @@ record Compatibility(Set<String> baseline) {
               + " and use it only behind a FeatureGate.");
     }
     return Optional.empty();
+  }
+
+  /** Returns whether the baseline has this property too, whose old type is reported as removed. */
+  private boolean isRetyped(String[] words) {
+    String start = String.join(" ", words[0], words[1], words[2]);
+    return baseline.stream().anyMatch(line -> line.startsWith(start));
   }
 
   private boolean hasFallback(String type) {

@@ -60,7 +60,7 @@ final class ProtocolListing {
   }
 
   /** Adds the lines of a type, and returns its name. */
-  private String describe(JavaType type) {
+  String describe(JavaType type) {
     Class<?> raw = type.getRawClass();
     boolean isOwn = raw.getName().startsWith("io.rankmesh.");
     if (isOwn && described.add(type)) {
@@ -142,7 +142,7 @@ final class ProtocolListing {
   private String nameOf(Class<?> type) {
     String name =
         WireNames.of(type)
-            .filter(it -> it.matches("[a-z.-]+"))
+            .filter(it -> it.matches("[a-z0-9.-]+"))
             .orElseThrow(
                 () ->
                     new AssertionError(

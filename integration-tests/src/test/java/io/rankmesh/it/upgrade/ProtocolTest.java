@@ -3,6 +3,7 @@ package io.rankmesh.it.upgrade;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.serialization.Serialization;
@@ -19,12 +20,20 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.rankmesh.MeshAdmin;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.compute.RankException;
+import io.rankmesh.internal.compute.ComputeCatalog;
+import io.rankmesh.internal.compute.graph.Primitive;
 import io.rankmesh.internal.downing.MeshDowning;
+import io.rankmesh.internal.launch.AutoStart;
 import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.internal.protocol.StoredData;
+import io.rankmesh.internal.protocol.WorldUpdate;
+import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.internal.wire.Samples;
 import io.rankmesh.internal.wire.WireNames;
+import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.testing.TestKits;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -32,6 +41,8 @@ import java.io.ObjectStreamClass;
 import java.io.Serializable;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -88,33 +99,55 @@ class ProtocolTest {
         .toList();
   }
 
+  /** A value of an application, with each thing that the mesh writes in a way of its own. */
+  record Value(
+      ZonedDateTime at,
+      Duration took,
+      Optional<Pet> pet,
+      ProcId proc,
+      short[] shorts,
+      long[] longs,
+      float[] floats,
+      double[] large,
+      Payload nested)
+      implements MeshSerializable {}
+
+  sealed interface Pet {}
+
+  record Cat(String name) implements Pet {}
+
   @BeforeAll
   static void updateFilesIfAsked() throws IOException {
     String action = System.getProperty("protocol", "");
     Set<String> now = listing();
-    if (action.equals("freeze") && mayReplaceBaseline(now)) {
-      new Baseline(now, samples()).write();
+    if (action.equals("freeze")) {
+      Baseline old = Baseline.read();
+      if (old.listing().contains("PROTOCOL " + version().protocol())) {
+        assertCompatible(old);
+        assertSameFormat(old);
+      }
+      SortedMap<String, byte[]> samples = samples();
+      samples.putAll(applicationSamples());
+      new Baseline(now, samples).write();
     }
     if (!action.isEmpty()) {
       Files.write(LISTING, now);
     }
   }
 
-  private static boolean mayReplaceBaseline(Set<String> now) throws IOException {
-    Set<String> baseline = Baseline.read().listing();
-    return !baseline.contains("PROTOCOL " + version().protocol())
-        || new Compatibility(baseline).violations(now).isEmpty();
-  }
-
   @Test
   @DisplayName("SY-15: each change since the baseline is one that both versions can read")
   void worksWithTheBaseline() throws IOException {
-    List<String> violations = new Compatibility(Baseline.read().listing()).violations(listing());
+    assertCompatible(Baseline.read());
+  }
+
+  private static void assertCompatible(Baseline baseline) {
+    List<String> violations = new Compatibility(baseline.listing()).violations(listing());
 
     assertThat(violations)
         .withFailMessage(
             "These changes would break a rolling update or a rollback. See \"Changing the"
-                + " protocol\" in CONTRIBUTING.md.%n%n%s",
+                + " protocol\" in CONTRIBUTING.md. Each begins with the @JsonTypeName of its type.%n%n%s",
             String.join("\n", violations))
         .isEmpty();
   }
@@ -139,16 +172,18 @@ class ProtocolTest {
 
   @Test
   void eachMessageIsFoundByItsName() {
-    assertThat(WireNames.messages(getClass().getClassLoader()).values())
+    assertThat(
+            WireNames.messages(kit.system().settings().config(), getClass().getClassLoader())
+                .values())
         .as("the messages that a node can read; add a missing class to its module's MessageCatalog")
         .containsAll(MESSAGES);
   }
 
   @Test
-  @DisplayName("SY-15: no message and no stored record contains the name of a class")
+  @DisplayName("SY-15: no message and no stored record is known by the name of its class")
   void noClassIsNamed() {
-    assertThat(samples())
-        .allSatisfy(
+    samples()
+        .forEach(
             (name, bytes) ->
                 assertThat(new String(bytes, ISO_8859_1)).as(name).doesNotContain("io.rankmesh"));
   }
@@ -156,26 +191,39 @@ class ProtocolTest {
   @Test
   @DisplayName("SY-15: the baseline's bytes are read, and are written again with all that they had")
   void readsAndWritesTheBytesOfTheBaseline() throws IOException {
-    Map<String, Class<?>> stored =
-        STORED.stream().collect(Collectors.toMap(ProtocolTest::nameOf, type -> type));
+    Baseline baseline = Baseline.read();
+    assumeTrue(
+        new Compatibility(baseline.listing()).violations(listing()).isEmpty(),
+        "worksWithTheBaseline fails, and has the remedy");
 
-    assertThat(Baseline.read().samples())
-        .isNotEmpty()
-        .allSatisfy(
+    assertSameFormat(baseline);
+  }
+
+  private static void assertSameFormat(Baseline baseline) {
+    Map<String, byte[]> application = applicationSamples();
+    assertThat(baseline.samples().keySet()).containsAll(application.keySet());
+    baseline
+        .samples()
+        .forEach(
             (sample, bytes) -> {
-              String name = sample.split("/")[0];
-              Object value =
-                  stored.containsKey(name)
-                      ? serialization.deserialize(bytes, stored.get(name)).get()
-                      : serialization.deserialize(bytes, SERIALIZER, name).get();
-              JsonNode written = tree(write(value));
-              assertThat(includes(written, tree(bytes)))
+              boolean isSame =
+                  application.containsKey(sample)
+                      ? Arrays.equals(application.get(sample), bytes)
+                      : includes(tree(write(read(sample.split("/")[0], bytes))), tree(bytes));
+              assertThat(isSame)
                   .withFailMessage(
-                      "The format of %s has changed, which older nodes may misread. Keep writing"
-                          + " the old one.%nbaseline: %s%nnow:      %s",
-                      sample, tree(bytes), written)
+                      "The format of the sample %s has changed, which older nodes may misread. Keep writing the old one.",
+                      sample)
                   .isTrue();
             });
+  }
+
+  private static Object read(String name, byte[] bytes) {
+    return STORED.stream()
+        .filter(type -> nameOf(type).equals(name))
+        .findAny()
+        .<Object>map(type -> serialization.deserialize(bytes, type).get())
+        .orElseGet(() -> serialization.deserialize(bytes, SERIALIZER, name).get());
   }
 
   @Test
@@ -197,11 +245,16 @@ class ProtocolTest {
     ProtocolListing listing = new ProtocolListing(mapper);
     MESSAGES.forEach(type -> listing.add(type, "message"));
     STORED.forEach(type -> listing.add(type, "stored"));
+    listing.describe(mapper.constructType(WorldUpdate.class)); // a subscriber must read each one
     Set<String> lines = new TreeSet<>(listing.lines());
     lines.add("PROTOCOL " + version().protocol());
     lines.add("REVISION " + version().revision());
-    // Akka compares the name of the downing provider when a node joins.
+    lines.add("ORDER " + Arrays.toString(Primitive.values()));
+    // Akka compares this name when a node joins.
     lines.add("CLASS " + MeshDowning.class.getName());
+    // A proc whose shipped jar contains another version would load both classes of a renamed pair.
+    lines.add("CLASS " + AutoStart.class.getName());
+    lines.add("CLASS " + ComputeCatalog.class.getName());
     javaSerialized().forEach(type -> lines.add("CLASS " + withFields(type)));
     return lines;
   }
@@ -210,15 +263,45 @@ class ProtocolTest {
   private static Stream<Class<?>> javaSerialized() {
     return MAIN.that(assignableTo(Serializable.class)).stream()
         .filter(type -> type.getPackageName().contains(".compute"))
-        .filter(type -> !type.isInterface() && !type.isEnum())
-        .filter(type -> !type.isAssignableTo(Throwable.class))
+        .filter(type -> !type.isEnum())
+        .filter(
+            type ->
+                !type.isAssignableTo(Throwable.class) || type.isEquivalentTo(RankException.class))
         .map(JavaClass::reflect);
   }
 
   private static String withFields(Class<?> type) {
-    return Arrays.stream(ObjectStreamClass.lookup(type).getFields())
+    if (type.isInterface() || type == RankException.class) {
+      return type.getName();
+    }
+    ObjectStreamClass form = ObjectStreamClass.lookup(type);
+    return Arrays.stream(form.getFields())
         .map(field -> field.getType().getSimpleName() + " " + field.getName())
-        .collect(Collectors.joining(", ", type.getName() + "(", ")"));
+        .collect(
+            Collectors.joining(
+                ", ", type.getName() + "(", ") version " + form.getSerialVersionUID()));
+  }
+
+  /** Returns the bytes of a {@link Value}, and of each of its attachments. */
+  private static Map<String, byte[]> applicationSamples() {
+    PayloadCodec codec = new PayloadCodec(kit.system());
+    double[] large = new double[10_000];
+    large[1] = 0.5;
+    Payload payload =
+        codec.encode(
+            new Value(
+                ZonedDateTime.parse("2026-02-03T04:05:06.7+01:00[Europe/Paris]"),
+                Duration.ofMillis(1500),
+                Optional.of(new Cat("Tom")),
+                ProcId.parse("train[3]"),
+                new short[] {1, -2},
+                new long[] {1, -2},
+                new float[] {1, -2.5f},
+                large,
+                codec.encode(new int[1000])));
+    Map<String, byte[]> parts = new TreeMap<>(Map.of("application/value", payload.bytes()));
+    payload.attachments().forEach(bytes -> parts.put("application/" + parts.size(), bytes));
+    return parts;
   }
 
   private static SortedMap<String, byte[]> samples() {

@@ -86,6 +86,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
   private static final int OWNER_TIMED_OUT = 6;
   private static final int NODE_REMOVED = 7;
   private static final int ACTOR_TERMINATED = 8;
+  private static final int OTHER = 9;
 
   /** Maximum total length of the errors in a part of an ack, so that it fits into a frame. */
   private static final int ERROR_CHARACTERS = 8 * 1024;
@@ -396,7 +397,10 @@ public final class LinkSerializer extends SerializerWithStringManifest
     return EchoState.values()[state];
   }
 
-  /** Writes a reason. Only reasons that a receiver can detect are supported. */
+  /**
+   * Writes a reason. One that the frozen format has no place for is read as {@link
+   * FailureCause.Unrecognized}.
+   */
   private static void write(FailureCause reason, int errorMax, WireBuffer out) {
     if (reason instanceof NoSuchName missing) {
       out.octet(NO_SUCH_NAME);
@@ -428,7 +432,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
       out.octet(ACTOR_TERMINATED);
       out.text(cut(ended.how(), errorMax));
     } else {
-      throw new IllegalArgumentException("receivers do not report this reason: " + reason);
+      out.octet(OTHER);
     }
   }
 
@@ -457,6 +461,9 @@ public final class LinkSerializer extends SerializerWithStringManifest
     }
     if (kind == ACTOR_TERMINATED) {
       return new FailureCause.ActorTerminated(in.text());
+    }
+    if (kind == OTHER) {
+      return new FailureCause.Unrecognized();
     }
     throw new IllegalArgumentException("unsupported reason kind: " + kind);
   }

@@ -343,6 +343,16 @@ class LinkSerializerTest {
   }
 
   @Test
+  @DisplayName("SY-7: a reason that the format has no place for does not cost the rest of its ack")
+  void anyOtherReasonArrivesAsUnrecognized() throws NotSerializableException {
+    byte[] bytes =
+        serializer.toBinary(ack(List.of(new Reject(9, 1, new FailureCause.Overflow("full")))));
+
+    assertThat(serializer.fromBinary(bytes, "A4"))
+        .isEqualTo(ack(List.of(new Reject(9, 1, new FailureCause.Unrecognized()))));
+  }
+
+  @Test
   @DisplayName("SY-7: an unknown reason of a later version is refused")
   void aReasonOfALaterVersionIsRefused() {
     FailureCause why = new CannotDeserialize("here");

@@ -118,6 +118,7 @@ public final class MeshNode implements Extension {
                 warnIfHidden(system);
               });
     }
+    LOG.info("node {} runs {}", self.address(), MeshVersion.of(system.settings().config()));
     MeshVersion.publish(system);
     NodeRevisions.start(system);
     ManualDowning.start(system);

@@ -17,6 +17,7 @@ import java.util.Optional;
  * change of it, as in a list and watch of Kubernetes. If an update can't be delivered, the
  * subscription ends, and its next renewal gets the state again.
  */
+@JsonTypeName("update")
 public sealed interface WorldUpdate extends Notification {
   /** Returns the version of the subscriber's copy after this update. */
   Version version();

@@ -2,6 +2,7 @@ package io.rankmesh.internal.wire;
 
 import akka.serialization.Serializer;
 import akka.serialization.jackson.JacksonMigration;
+import com.typesafe.config.Config;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.ProcSnapshot;
 import io.rankmesh.admin.SystemSnapshot;
@@ -43,10 +44,10 @@ final class AllowedTypes {
   private final Map<String, Class<?>> messages;
   private final Map<Class<?>, Optional<Serializer>> serializers = new ConcurrentHashMap<>();
 
-  AllowedTypes(AkkaSerializers registry, ClassLoader loader) {
+  AllowedTypes(AkkaSerializers registry, Config config, ClassLoader loader) {
     this.registry = registry;
     this.loader = loader;
-    this.messages = WireNames.messages(loader);
+    this.messages = WireNames.messages(config, loader);
   }
 
   /** Returns whether the class is a message whose format the application can't change. */
@@ -114,7 +115,7 @@ final class AllowedTypes {
       return known != null ? known : Class.forName(name, false, loader);
     } catch (ClassNotFoundException e) {
       throw new IllegalArgumentException(
-          name.matches("[a-z.-]+")
+          name.matches("[a-z0-9.-]+")
               ? "this node does not know that message of the mesh; the sender has a newer Rankmesh, or more of its modules"
               : name + " is not on the class path of this node");
     }

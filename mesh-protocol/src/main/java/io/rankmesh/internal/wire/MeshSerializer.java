@@ -54,7 +54,9 @@ public final class MeshSerializer extends SerializerWithStringManifest {
         Settings.at(system.settings().config(), "mesh")
             .bytes("max-message-size", 1024, LARGEST_LIMIT);
     this.registry = new AkkaSerializers(system);
-    this.types = new AllowedTypes(registry, system.dynamicAccess().classLoader());
+    this.types =
+        new AllowedTypes(
+            registry, system.settings().config(), system.dynamicAccess().classLoader());
     JacksonObjectMapperProvider provider = JacksonObjectMapperProvider.get(system);
     this.protocol = mapper(provider, "mesh-cbor");
     this.values =

@@ -1,11 +1,11 @@
 package io.rankmesh.internal.wire;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.typesafe.config.Config;
 import io.rankmesh.actor.MeshSerializable;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.stream.Collectors;
 
 /**
@@ -38,13 +38,24 @@ public final class WireNames {
   }
 
   /** Returns the messages of all {@link MessageCatalog}s by name, without initializing them. */
-  public static Map<String, Class<?>> messages(ClassLoader loader) {
-    return ServiceLoader.load(MessageCatalog.class, loader).stream()
-        .flatMap(catalog -> catalog.get().classes().stream())
+  public static Map<String, Class<?>> messages(Config config, ClassLoader loader) {
+    return config.getObject("mesh.message-catalogs").unwrapped().values().stream()
+        .flatMap(name -> catalog(name.toString(), loader).classes().stream())
         .flatMap(type -> Arrays.stream(type.getNestMembers()))
         .filter(type -> type.isRecord() && MeshSerializable.class.isAssignableFrom(type))
         .filter(type -> of(type).isPresent())
         .distinct()
         .collect(Collectors.toUnmodifiableMap(type -> of(type).orElseThrow(), type -> type));
+  }
+
+  private static MessageCatalog catalog(String name, ClassLoader loader) {
+    try {
+      return (MessageCatalog) Class.forName(name, true, loader).getConstructor().newInstance();
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(
+          "mesh.message-catalogs names %s, which can't be loaded; use one version of all modules of Rankmesh"
+              .formatted(name),
+          e);
+    }
   }
 }

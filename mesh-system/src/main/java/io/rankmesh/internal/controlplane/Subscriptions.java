@@ -193,12 +193,16 @@ public final class Subscriptions {
     tellRecorders(new Notification.HistoryRead());
   }
 
+  /**
+   * Sends a notification. Only a lost update ends the subscription, because the later ones build on
+   * it. An older subscriber may well refuse another notification that it does not know.
+   */
   private void deliver(ActorRef<Notification> subscriber, Notification message) {
     transport
         .deliver(subscriber, message)
         .whenComplete(
             (delivered, why) -> {
-              if (why != null) {
+              if (why != null && message instanceof WorldUpdate) {
                 self.tell(new UpdateReturned(subscriber, why));
               }
             });
