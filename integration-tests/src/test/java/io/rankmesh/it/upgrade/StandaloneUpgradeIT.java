@@ -37,14 +37,15 @@ class StandaloneUpgradeIT extends TwoBuilds {
     String oldRanks = runJob(oldDriver);
 
     replaceControlPlane(NEW, oldDriver, oldRanks);
+    assertThat(restartRanks(oldDriver)).isNotEqualTo(oldRanks);
     host = replaceHost(host, NEW);
     Program newDriver = startDriver(NEW);
     String mixedRanks = runJob(newDriver);
-    assertThat(mixedRanks).isNotEqualTo(oldRanks).isEqualTo(runJob(oldDriver));
+    assertThat(runJob(oldDriver)).isEqualTo(mixedRanks);
 
     replaceControlPlane(OLD, newDriver, mixedRanks);
+    assertThat(restartRanks(newDriver)).isNotEqualTo(mixedRanks);
     replaceHost(host, OLD);
-    assertThat(runJob(newDriver)).isNotEqualTo(mixedRanks);
 
     // With no other node left, only the files that the old build has written know the world.
     String ranks = runJob(oldDriver);
@@ -99,9 +100,17 @@ class StandaloneUpgradeIT extends TwoBuilds {
     return started(build.with(seedNodes).startProgram(DrivingProgram.class));
   }
 
-  /** Returns the result of each rank, with its process. */
+  /** Has the control plane start procs on hosts of the other build, and runs a job on them. */
+  private String restartRanks(Program driver) {
+    return run(driver, "restart" + ++jobs);
+  }
+
   private String runJob(Program driver) {
-    String name = "job" + ++jobs;
+    return run(driver, "job" + ++jobs);
+  }
+
+  /** Returns the result of each rank, with its process. */
+  private static String run(Program driver, String name) {
     driver.type(name + "\n");
     String result = driver.stdout().awaitLine(name + " ").substring(name.length());
     assertThat(result).contains("ranks=2");
