@@ -50,7 +50,10 @@ public final class WireNames {
 
   private static MessageCatalog catalog(String name, ClassLoader loader) {
     try {
-      return (MessageCatalog) Class.forName(name, true, loader).getConstructor().newInstance();
+      return Class.forName(name, true, loader)
+          .asSubclass(MessageCatalog.class)
+          .getConstructor()
+          .newInstance();
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(
           "mesh.message-catalogs names %s, which can't be loaded; use one version of all modules of Rankmesh"
