@@ -21,13 +21,12 @@ import java.util.stream.Stream;
 /** Finds the protocol's types among the compiled classes, so that tests need no list. */
 final class ProtocolTypes {
   private static final String ROOT = "io.rankmesh";
-  private static final List<Class<?>> ALL = compiled();
 
   private ProtocolTypes() {}
 
   /** Returns each concrete class that can be sent between nodes. */
   static List<Class<?>> messages() {
-    return ALL.stream()
+    return compiled().stream()
         .filter(MeshSerializable.class::isAssignableFrom)
         .filter(type -> !Modifier.isAbstract(type.getModifiers()))
         .toList();
