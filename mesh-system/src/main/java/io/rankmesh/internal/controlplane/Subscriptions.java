@@ -204,6 +204,12 @@ public final class Subscriptions {
             (delivered, why) -> {
               if (why != null && message instanceof WorldUpdate) {
                 self.tell(new UpdateReturned(subscriber, why));
+              } else if (why != null) {
+                LOG.info(
+                    "system: the notification {} did not reach a subscriber on {}: {}",
+                    message.getClass().getSimpleName(),
+                    subscriber.path().address(),
+                    why.getMessage());
               }
             });
   }
