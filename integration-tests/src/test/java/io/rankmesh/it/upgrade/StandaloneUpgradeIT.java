@@ -31,21 +31,23 @@ class StandaloneUpgradeIT extends TwoBuilds {
   @DisplayName("SY-16: an upgrade of a standalone mesh and its rollback keep its world and store")
   void keepsARunningWorld() {
     ports.forEach(port -> startSystem(OLD, port));
-    Program host = startHost(OLD);
-    startHost(OLD);
+    Program firstHost = startHost(OLD);
+    Program secondHost = startHost(OLD);
     Program oldDriver = startDriver(OLD);
-    String oldRanks = runJob(oldDriver);
+    runJob(oldDriver);
 
-    replaceControlPlane(NEW, oldDriver, oldRanks);
-    assertThat(restartRanks(oldDriver)).isNotEqualTo(oldRanks);
-    host = replaceHost(host, NEW);
+    // The control plane of each build admits a host of the other, and later takes one over.
+    replaceHost(firstHost, NEW);
+    String ranksBeforeUpgrade = runJob(oldDriver);
+    replaceControlPlane(NEW, oldDriver, ranksBeforeUpgrade);
+    assertThat(restartRanks(oldDriver)).isNotEqualTo(ranksBeforeUpgrade);
+
+    replaceHost(secondHost, OLD);
     Program newDriver = startDriver(NEW);
-    String mixedRanks = runJob(newDriver);
-    assertThat(runJob(oldDriver)).isEqualTo(mixedRanks);
-
-    replaceControlPlane(OLD, newDriver, mixedRanks);
-    assertThat(restartRanks(newDriver)).isNotEqualTo(mixedRanks);
-    replaceHost(host, OLD);
+    String ranksBeforeRollback = runJob(newDriver);
+    assertThat(runJob(oldDriver)).isEqualTo(ranksBeforeRollback);
+    replaceControlPlane(OLD, newDriver, ranksBeforeRollback);
+    assertThat(restartRanks(newDriver)).isNotEqualTo(ranksBeforeRollback);
 
     // With no other node left, only the files that the old build has written know the world.
     String ranks = runJob(oldDriver);
@@ -64,11 +66,9 @@ class StandaloneUpgradeIT extends TwoBuilds {
     }
   }
 
-  private Program replaceHost(Program host, Installation build) {
-    Program next = startHost(build);
-    RunningMesh.addressOf("host", next);
+  private void replaceHost(Program host, Installation build) {
+    RunningMesh.addressOf("host", startHost(build));
     terminate(host);
-    return next;
   }
 
   private Program startSystem(Installation build, int port) {
