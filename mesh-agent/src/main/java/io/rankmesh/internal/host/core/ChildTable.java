@@ -56,7 +56,13 @@ public final class ChildTable {
 
   /** A stop of one world, or of all worlds, and the procs whose exit it waits for. */
   private record Stop(
-      Optional<StoppedWorld> world, Set<ProcId> awaited, List<ProcTermination> exited) {}
+      Optional<StoppedWorld> world,
+      Set<ProcId> awaited,
+      Map<ProcIncarnation, ProcTermination> exited) {
+    boolean covers(ProcIncarnation proc) {
+      return world.isEmpty() || world.get().contains(proc);
+    }
+  }
 
   /** A completed stop, with the exit of each proc that it waited for. */
   public record StopDone(long stop, List<ProcTermination> exited) {}
@@ -256,7 +262,7 @@ public final class ChildTable {
     exited.addFirst(child);
     for (Stop stop : stops.values()) {
       if (stop.awaited().remove(proc)) {
-        stop.exited().add(new ProcTermination(proc, exit.outcome(), child.step()));
+        stop.exited().put(child.proc(), new ProcTermination(proc, exit.outcome(), child.step()));
       }
     }
     return new ExitEffect(report, complete(), forgetOldest());
@@ -269,14 +275,18 @@ public final class ChildTable {
   /**
    * Adds a stop that waits for the exit of all procs of the world, or of all procs if {@code world}
    * is empty. The stop is complete immediately if no such proc is running.
+   *
+   * <p>It also lists those of its procs that have exited during the stops in progress, because the
+   * control plane repeats its request and may use any of the replies.
    */
   public long stop(Optional<StoppedWorld> world) {
-    Stop stop = new Stop(world, new TreeSet<>(), new ArrayList<>());
+    Stop stop = new Stop(world, new TreeSet<>(), new LinkedHashMap<>());
+    stops.values().forEach(earlier -> stop.exited().putAll(earlier.exited()));
+    stop.exited().keySet().removeIf(proc -> !stop.covers(proc));
     for (Child child : children.values()) {
-      ProcId proc = child.proc().id();
-      if (world.isEmpty() || world.get().contains(child.proc())) {
+      if (stop.covers(child.proc())) {
         child.stoppingBy(Step.STOPPED);
-        stop.awaited().add(proc);
+        stop.awaited().add(child.proc().id());
       }
     }
     stops.put(nextStop, stop);
@@ -289,7 +299,7 @@ public final class ChildTable {
     stops.forEach(
         (id, stop) -> {
           if (stop.awaited().isEmpty()) {
-            done.add(new StopDone(id, stop.exited()));
+            done.add(new StopDone(id, List.copyOf(stop.exited().values())));
           }
         });
     done.forEach(

@@ -162,6 +162,26 @@ class ChildTableTest {
   }
 
   @Test
+  void aRepeatedStopAlsoReportsTheProcsThatHaveExitedSinceTheFirst() {
+    begin(table, TRAIN0, TRAIN1, SERVE0);
+    Optional<StoppedWorld> train = Optional.of(new StoppedWorld(TRAIN, Long.MAX_VALUE));
+    table.stop(Optional.empty());
+    table.stop(train);
+    table.stoppingBy(TRAIN0, Step.TERMINATED);
+    end(TRAIN0, TERM);
+    end(SERVE0, CLEAN);
+    long repeated = table.stop(train);
+
+    assertThat(end(TRAIN1, CLEAN))
+        .contains(
+            new StopDone(
+                repeated,
+                List.of(
+                    new ProcTermination(TRAIN0.id(), TERM.outcome(), Step.TERMINATED),
+                    new ProcTermination(TRAIN1.id(), CLEAN.outcome(), Step.STOPPED))));
+  }
+
+  @Test
   void oneEndCanCompleteTwoStops() {
     begin(table, TRAIN0);
     long first = table.stop(Optional.of(new StoppedWorld(TRAIN, Long.MAX_VALUE)));
