@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldCause;
@@ -106,6 +108,23 @@ class SystemStopTest {
     assertThat(expectReport(caller).stopped()).containsExactly(PROC);
     assertThat(plane.snapshot().worlds()).isEmpty();
     assertThat(plane.terminations).hasValue(0);
+  }
+
+  @Test
+  @DisplayName("SA-16: a caller that has missed its report gets it when it repeats its Stop")
+  void aLostReportIsSentAgain() {
+    TestProbe<StopReply> caller = KIT.createTestProbe();
+    SystemMessage stop =
+        new SystemMessage.Stop(
+            plane.scopeOf(TRAIN), Optional.empty(), /* awaitOutcome= */ true, caller.ref());
+    plane.system.tell(stop);
+    procConfirmsStop();
+    hostConfirms(hostReceivesStopWorld());
+    ShutdownReport lost = expectReport(caller);
+
+    plane.system.tell(stop);
+
+    assertThat(expectReport(caller)).isEqualTo(lost);
   }
 
   @Test
@@ -247,7 +266,9 @@ class SystemStopTest {
   }
 
   private static HostStopResult stopped() {
-    return HostStopResult.of("host-a", List.of(), List.of());
+    ProcTermination exit =
+        new ProcTermination(PROC, new ProcExit.Outcome.Exited(0), ProcTermination.Step.STOPPED);
+    return HostStopResult.of("host-a", List.of(exit), List.of());
   }
 
   private static ShutdownReport expectReport(TestProbe<StopReply> caller) {

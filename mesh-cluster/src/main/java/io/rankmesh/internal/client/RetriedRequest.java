@@ -24,7 +24,7 @@ import java.util.function.Function;
  * fail over at any time and lose the request or the reply. Cancelling the result stops the retries.
  *
  * <p>All attempts share one {@code replyTo}, so that the first reply wins. For example, a retried
- * stop request finds nothing to stop, and its empty report must not overtake the real one.
+ * stop request may find nothing to stop, and its empty report must not overtake the real one.
  */
 final class RetriedRequest<T> {
   /**

@@ -26,6 +26,7 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +42,9 @@ public final class Requests {
           "it is waiting until enough of its nodes can store its state; if this lasts, their"
               + " logs name the nodes or disks that it waits for");
 
+  /** The number of reports of stops that are kept. That of a large world takes megabytes. */
+  private static final int KEPT_REPORTS = 16;
+
   private final ControlPlaneSetup setup;
   private final WorldStore.StoredState initialState;
   private final Worlds worlds;
@@ -52,6 +56,9 @@ public final class Requests {
 
   /** The stops whose callers wait for the outcome, with their worlds. */
   private final Map<SystemMessage.Stop, List<WorldId>> awaitedStops = new HashMap<>();
+
+  /** The reports of the latest stops, oldest first, for callers whose reply is lost. */
+  private final Map<SystemMessage.Stop, ShutdownReport> stopReports = new LinkedHashMap<>();
 
   public Requests(
       ControlPlaneSetup setup,
@@ -171,6 +178,10 @@ public final class Requests {
     if (awaitedStops.containsKey(stop)) {
       return tell(stop.replyTo(), new StopReply.Stopping(awaitedStops.get(stop)));
     }
+    ShutdownReport sent = stopReports.get(stop);
+    if (sent != null) {
+      return () -> replies.send(stop.replyTo(), new StopReply.Stopped(sent));
+    }
     if (!stop.awaitOutcome()) {
       List<WorldId> stopping = worlds.stop(stop.scope(), stop.gracePeriod(), Optional.empty());
       return tell(stop.replyTo(), new StopReply.Stopping(stopping));
@@ -178,6 +189,10 @@ public final class Requests {
     Consumer<ShutdownReport> caller =
         report -> {
           awaitedStops.remove(stop);
+          stopReports.put(stop, report);
+          if (stopReports.size() > KEPT_REPORTS) {
+            stopReports.remove(stopReports.keySet().iterator().next());
+          }
           replies.send(stop.replyTo(), new StopReply.Stopped(report));
         };
     awaitedStops.put(stop, worlds.stop(stop.scope(), stop.gracePeriod(), Optional.of(caller)));
