@@ -15,9 +15,11 @@ import java.util.function.Function;
  * @param stopped procs whose actors stopped or were aborted
  * @param actorsStopped actors that stopped in time
  * @param actorsAborted actors that were still running when their timeout expired
- * @param exited how the processes of the procs terminated, as reported by their hosts
- * @param unresponsive procs and hosts that did not reply, and members of services that ignore an
- *     interrupt; they may still be running
+ * @param exited how the processes of the procs terminated, as reported by their hosts. A proc can
+ *     be missing if its host shut down with the world, or if another control plane took over during
+ *     the stop.
+ * @param unresponsive hosts that did not reply, procs that are not known to have terminated, and
+ *     members of services that ignore an interrupt; they may still be running
  */
 @JsonTypeName("shutdown-report")
 public record ShutdownReport(

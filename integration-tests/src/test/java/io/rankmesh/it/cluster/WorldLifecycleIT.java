@@ -60,7 +60,7 @@ class WorldLifecycleIT {
         .containsExactly(CASTS, CASTS);
 
     ShutdownReport report = get(world.stop());
-    assertThat(report.exited()).hasSize(2);
+    assertThat(report.exited()).as("the exits in %s", report).hasSize(2);
     assertThat(report.actorsAborted()).isEmpty();
     assertThat(procs).noneMatch(Processes::isRunning);
   }

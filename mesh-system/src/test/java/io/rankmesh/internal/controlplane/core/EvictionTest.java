@@ -73,7 +73,7 @@ class EvictionTest {
     scene.allRanksJoin(TRAIN);
     scene.procExits(TRAIN_0, exitCode(137));
     scene.evictionDeadlineExpires(TRAIN);
-    scene.procConfirmsStop(TRAIN_1);
+    scene.procStops(TRAIN_1);
     scene.hostConfirmsStopOf(HOST_A, TRAIN);
 
     assertThat(scene.events())
@@ -160,7 +160,7 @@ class EvictionTest {
     assertThat(scene.runningDeadlines()).containsExactly(new Deadline.StopTimeout(TRAIN));
 
     scene.evictionDeadlineExpires(TRAIN);
-    scene.procConfirmsStop(TRAIN_1);
+    scene.procStops(TRAIN_1);
     scene.hostConfirmsStopOf(HOST_A, TRAIN);
     assertThat(scene.events()).last().isInstanceOf(WorldEvent.Stopped.class);
     assertThat(scene.effects(Effect.StopProc.class)).hasSize(1);
@@ -177,7 +177,7 @@ class EvictionTest {
     scene.requestStopAndWait(CALLER, TRAIN);
     assertThat(scene.effects()).isEmpty();
 
-    scene.procConfirmsStop(TRAIN_1);
+    scene.procStops(TRAIN_1);
     scene.hostConfirmsStopOf(HOST_A, TRAIN);
     assertThat(scene.effects(Effect.Reply.class))
         .extracting(reply -> reply.report().stopped())
@@ -193,7 +193,7 @@ class EvictionTest {
     assertThat(scene.requestWorld(world(TRAIN).ranks(2).perHost(2).request()))
         .isInstanceOf(UpsertWorldReply.Refused.class);
 
-    scene.procConfirmsStop(TRAIN_1);
+    scene.procStops(TRAIN_1);
     scene.hostConfirmsStopOf(HOST_A, TRAIN);
     scene.createWorld(world(TRAIN).ranks(2).perHost(2));
     scene.allRanksJoin(TRAIN);

@@ -63,8 +63,8 @@ class ManagingProcTest {
         .allMatch(stop -> stop.timeout().equals(Given.GRACE_PERIOD));
     assertThat(scene.effects(Effect.StopHost.class)).hasSize(1);
 
-    scene.procConfirmsStop(TRAIN_0);
-    scene.procConfirmsStop(TRAIN_1);
+    scene.procStops(TRAIN_0);
+    scene.procStops(TRAIN_1);
     scene.hostConfirmsShutdown(HOST_A);
     assertThat(scene.effects()).endsWith(new Effect.TerminateSystem());
   }

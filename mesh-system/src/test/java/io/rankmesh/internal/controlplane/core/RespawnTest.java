@@ -179,7 +179,7 @@ class RespawnTest {
 
     assertThat(scene.startRequests()).hasSize(2);
     scene.evictionDeadlineExpires(TRAIN);
-    List.of(TRAIN_0, TRAIN_1, TRAIN_2).forEach(scene::procConfirmsStop);
+    List.of(TRAIN_0, TRAIN_1, TRAIN_2).forEach(scene::procStops);
     scene.hostConfirmsStopOf(HOST_A, TRAIN);
     scene.hostConfirmsStopOf(HOST_B, TRAIN);
     assertThat(scene.events())

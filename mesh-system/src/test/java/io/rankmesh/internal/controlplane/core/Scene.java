@@ -589,6 +589,12 @@ public final class Scene {
     procsJoin(procs);
   }
 
+  /** Lets a proc reply to the stop of its world, and then exit cleanly. */
+  void procStops(ProcId proc) {
+    procConfirmsStop(proc);
+    procsExitCleanly(proc);
+  }
+
   public void procConfirmsStop(ProcId proc) {
     procConfirmsStop(
         ProcStopResult.done(

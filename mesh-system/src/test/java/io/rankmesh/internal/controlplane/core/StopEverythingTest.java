@@ -86,7 +86,7 @@ class StopEverythingTest {
     scene.createWorld(world(TRAIN).ranks(1));
     scene.allRanksJoin(TRAIN);
     scene.requestStopOfEverything();
-    scene.procConfirmsStop(TRAIN_0);
+    scene.procStops(TRAIN_0);
     scene.hostConfirmsShutdown(HOST_A);
     assertThat(scene.snapshots()).isEmpty();
     assertThat(scene.effects(Effect.TerminateSystem.class)).isEmpty();
@@ -106,7 +106,7 @@ class StopEverythingTest {
     scene.hostConfirmsShutdown(HOST_A);
     assertThat(scene.effects(Effect.TerminateSystem.class)).isEmpty();
 
-    scene.procConfirmsStop(TRAIN_0);
+    scene.procStops(TRAIN_0);
     assertThat(scene.effects()).endsWith(new Effect.TerminateSystem());
   }
 
@@ -123,7 +123,7 @@ class StopEverythingTest {
     assertThat(scene.effects(Effect.StopProc.class)).isEmpty();
     assertThat(scene.effects(Effect.StopHost.class)).hasSize(1);
 
-    scene.procConfirmsStop(TRAIN_0);
+    scene.procStops(TRAIN_0);
     scene.hostConfirmsStopOf(HOST_A, TRAIN);
     assertThat(scene.effects(Effect.Reply.class))
         .extracting(Effect.Reply::caller)

@@ -99,7 +99,36 @@ class StopOutcomeTest {
   }
 
   @Test
-  @DisplayName("SA-16: after the grace period, the result lists the missing answers")
+  @DisplayName("SA-16: the result has the exits whose reports arrive after the host's answer")
+  void anExitAfterTheAnswerOfTheHostIsKept() {
+    scene.allRanksJoin(TRAIN);
+    scene.requestStopAndWait(CALLER, TRAIN);
+    scene.procConfirmsStop(TRAIN_0);
+    scene.procConfirmsStop(TRAIN_1);
+    scene.nodeIsRemoved(Given.ownNode(TRAIN_1));
+    scene.hostConfirmsStopOf(HOST_A, TRAIN); // both had exited when this request arrived
+    scene.procExits(TRAIN_0, exitCode(0));
+    scene.procExits(TRAIN_1, exitCode(0));
+
+    assertThat(reportTo(CALLER).exited())
+        .containsExactly(cleanExitOf(TRAIN_0), cleanExitOf(TRAIN_1));
+  }
+
+  @Test
+  @DisplayName("SA-17: no further report is awaited from a host that has shut down")
+  void aHostThatHasShutDownReportsNoMoreExits() {
+    scene.allRanksJoin(TRAIN);
+    scene.requestStopAndWait(CALLER, TRAIN);
+    scene.requestStopOfEverything();
+    scene.procStops(TRAIN_0);
+    scene.procConfirmsStop(TRAIN_1);
+    scene.hostConfirmsShutdown(HOST_A); // its node has other roles, and stays in the cluster
+
+    assertThat(reportTo(CALLER).unresponsive()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SA-16: after the grace period, the result lists what may still be running")
   void theUnansweredAreListed() {
     scene.allRanksJoin(TRAIN);
     scene.requestStopAndWait(CALLER, TRAIN);
@@ -108,7 +137,7 @@ class StopOutcomeTest {
 
     assertThat(reportTo(CALLER).stopped()).containsExactly(TRAIN_0);
     assertThat(reportTo(CALLER).unresponsive())
-        .containsExactly("proc train[1] on node-train[1]", "host on a");
+        .containsExactly("proc train[0] on a", "proc train[1] on node-train[1]", "host on a");
   }
 
   @Test
@@ -152,7 +181,7 @@ class StopOutcomeTest {
     scene.requestStopAndWait(CALLER, TRAIN);
     scene.procConfirmsStop(ProcStopResult.ignored(TRAIN_0, incarnationOf(TRAIN_0), "older epoch"));
     scene.procConfirmsStop(TRAIN_1);
-    scene.hostConfirmsStopOf(HOST_A, TRAIN);
+    scene.hostConfirmsStopOf(HOST_A, TRAIN, cleanExitOf(TRAIN_0), cleanExitOf(TRAIN_1));
 
     assertThat(reportTo(CALLER).stopped()).containsExactly(TRAIN_1);
     assertThat(reportTo(CALLER).unresponsive()).isEmpty();

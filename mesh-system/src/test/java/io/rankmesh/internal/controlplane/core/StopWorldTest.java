@@ -84,13 +84,12 @@ class StopWorldTest {
   void isForgottenWhenAllHaveAnswered() {
     scene.allRanksJoin(TRAIN);
     scene.requestStop(TRAIN);
-    scene.procConfirmsStop(TRAIN_0);
-    scene.hostConfirmsStopOf(HOST_A, TRAIN);
-    scene.procConfirmsStop(TRAIN_0);
+    scene.procStops(TRAIN_0);
+    scene.procStops(TRAIN_1);
     assertThat(scene.snapshots()).hasSize(1);
     scene.forgetEffects();
 
-    scene.procConfirmsStop(TRAIN_1);
+    scene.hostConfirmsStopOf(HOST_A, TRAIN);
     assertThat(scene.effects())
         .containsExactly(
             new Effect.CancelDeadline(new Deadline.StopTimeout(TRAIN)),
@@ -233,8 +232,9 @@ class StopWorldTest {
 
     scene.procConfirmsStop(
         ProcStopResult.done(TRAIN_0, new Incarnation(earlier, 1), List.of(), List.of(), List.of()));
+    scene.procExitsAs(TRAIN_0, earlier, Given.exitCode(0));
     assertThat(scene.snapshots()).hasSize(1);
-    scene.procConfirmsStop(TRAIN_0);
+    scene.procStops(TRAIN_0);
     assertThat(scene.snapshots()).isEmpty();
   }
 

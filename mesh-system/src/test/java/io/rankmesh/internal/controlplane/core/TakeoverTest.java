@@ -367,7 +367,7 @@ class TakeoverTest {
         .hasSize(3)
         .containsOnly(Scene.LIMITS.stopTimeout(Scene.PROC_TIMEOUT));
 
-    scene.procConfirmsStop(TRAIN_0);
+    scene.procStops(TRAIN_0);
     scene.hostConfirmsStopOf(HOST_A, TRAIN);
     assertThat(scene.events()).isEmpty();
     scene.hostConfirmsStopOf(HOST_B, TRAIN);

@@ -12,9 +12,9 @@ import static io.rankmesh.internal.controlplane.core.Scene.TRAIN_1;
 import static io.rankmesh.internal.controlplane.core.TwoWorlds.nodeUidOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.topology.ProcId;
 import java.util.List;
 import java.util.Set;
@@ -38,9 +38,10 @@ class UnbindWorldTest {
     scene.procExits(EVAL_0, exitCode(0));
     assertThat(scene.addressNotifications()).isEmpty();
     scene.forgetEffects();
-    scene.procConfirmsStop(
-        ProcStopResult.done(EVAL_1, worlds.incarnationOf(EVAL_1), List.of(), List.of(), List.of()));
-    scene.hostConfirmsStopOf(HOST_B, EVAL);
+    scene.hostConfirmsStopOf(
+        HOST_B,
+        EVAL,
+        new ProcTermination(EVAL_1, exitCode(0).outcome(), ProcTermination.Step.STOPPED));
 
     assertThat(scene.addressNotifications())
         .containsExactly(

@@ -123,7 +123,7 @@ class UnconfirmedStopTest {
   @DisplayName("SA-21: a late reply to the stop of an earlier world confirms nothing")
   void aLateReplyDoesNotConfirmALaterStop() {
     scene.requestStop(TRAIN);
-    scene.procConfirmsStop(TRAIN_0);
+    scene.procStops(TRAIN_0);
     scene.hostConfirms(stop);
     scene.createWorld(world(TRAIN).ranks(1));
     scene.requestStop(TRAIN);
@@ -175,7 +175,7 @@ class UnconfirmedStopTest {
   @DisplayName("SA-16: a listed proc of an earlier world with the same name is stopped")
   void procsOfAnEarlierWorldAreStopped() {
     scene.requestStop(TRAIN);
-    scene.procConfirmsStop(TRAIN_0);
+    scene.procStops(TRAIN_0);
     scene.hostConfirmsStopOf(HOST_A, TRAIN);
     assertThat(scene.hostListsProcs(HOST_A, old)).containsExactly(terminate(old));
 

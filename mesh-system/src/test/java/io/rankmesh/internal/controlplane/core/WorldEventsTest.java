@@ -346,6 +346,7 @@ class WorldEventsTest {
     scene.nodeBecomesUnreachable(ownNode(TRAIN_1));
     scene.procExits(TRAIN_0, exitCode(143));
     scene.nodeIsRemoved(ownNode(TRAIN_1));
+    scene.procExits(TRAIN_1, exitCode(143));
     scene.hostConfirmsStopOf(HOST_A, TRAIN);
 
     assertThat(scene.events()).containsExactly(new WorldEvent.Stopped(TRAIN));

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldCause;
@@ -320,10 +321,12 @@ final class Plane {
   }
 
   void onStop(StopScope scope, Duration timeout, boolean awaitOutcome, Runnable replyTo) {
-    worlds.stop(
-        scope,
-        Optional.of(timeout),
-        awaitOutcome ? Optional.of(report -> replyTo.run()) : Optional.empty());
+    Consumer<ShutdownReport> caller =
+        report -> {
+          mesh.checker.worlds.stopReported(report);
+          replyTo.run();
+        };
+    worlds.stop(scope, Optional.of(timeout), awaitOutcome ? Optional.of(caller) : Optional.empty());
     commit(awaitOutcome ? () -> {} : replyTo);
   }
 

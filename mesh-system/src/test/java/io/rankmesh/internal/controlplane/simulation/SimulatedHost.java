@@ -264,7 +264,9 @@ final class SimulatedHost {
       exits.put(child.start, exit);
       stops.forEach(stop -> stop.ended(child, exit));
     }
-    new ExitReport(procs.stream().map(child -> child.start).toList(), exit).send();
+    // The report has another recipient than the reply to a stop, so Artery may reorder the two.
+    ExitReport report = new ExitReport(procs.stream().map(child -> child.start).toList(), exit);
+    node.later(mesh.clock.chance(0.2) ? mesh.clock.between(0, 800) : 0, report::send);
     finishStops();
     beginIfPossible(procs.stream().map(SimulatedProc::id).toList());
   }

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
@@ -7,13 +8,16 @@ import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.WorldId;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Checks that worlds are in the state that their users requested, under any control plane. */
@@ -72,6 +76,20 @@ final class WorldChecker {
     histories.values().stream()
         .filter(history -> history.spec.world().equals(world))
         .forEach(history -> history.isStopWanted = true);
+  }
+
+  /** Checks that a report tells how each stopped proc has exited, unless that can't be known. */
+  void stopReported(ShutdownReport report) {
+    Set<MeshName> unexplained = new HashSet<>(report.stopped());
+    report.exited().forEach(exit -> unexplained.remove(exit.proc()));
+    mesh.procs.values().stream()
+        .filter(proc -> proc.host.node.wasRemoved() || proc.host.isShuttingDown())
+        .forEach(proc -> unexplained.remove(proc.id()));
+    check(
+        unexplained.isEmpty() || !report.unresponsive().isEmpty(),
+        "the exits of %s are missing in %s",
+        unexplained,
+        report);
   }
 
   void everythingStopWanted() {

@@ -135,7 +135,7 @@ public final class Shutdowns {
     state.wake(world); // the hosts of a service must discard what they have prepared for it
     WorldShutdown shutdown = begin(world.id(), ending, false);
     shutdown.before(snapshots.apply(world));
-    stopProcs(world, shutdown);
+    stopProcs(world);
     world.hosts().byRank().values().forEach(host -> stopOnHost(host, shutdown));
   }
 
@@ -155,12 +155,12 @@ public final class Shutdowns {
   }
 
   /** Asks the procs to stop, or their host if they run in its JVM. */
-  private void stopProcs(WorldState world, WorldShutdown shutdown) {
+  private void stopProcs(WorldState world) {
     List<ProcSlot> insideHosts = new ArrayList<>();
     for (ProcSlot slot : world.ranks().all()) {
       if (slot.joined().isPresent() && !state.ledger().isGone(slot.proc())) {
         if (slot.isInsideHost()) {
-          shutdown.awaitProc(slot.joined().get());
+          await(slot.joined().get());
           insideHosts.add(slot);
         } else {
           stopProc(slot.joined().get());
@@ -250,11 +250,22 @@ public final class Shutdowns {
    */
   public void stopProc(JoinRequest proc) {
     WorldId world = proc.proc().world();
-    state.shutdown(world).orElseThrow().awaitProc(proc);
+    await(proc);
     Optional<HostNode> host = state.hosts().on(proc.clusterNode());
     state.emit(
         new Effect.StopProc(
             proc.proc(), proc.incarnation(), proc.address(), host, gracePeriod(world)));
+  }
+
+  /** Makes the stop of its world wait for a proc's reply, and for its exit if it has a host. */
+  private void await(JoinRequest proc) {
+    WorldShutdown shutdown = state.shutdown(proc.proc().world()).orElseThrow();
+    shutdown.awaitProc(proc);
+    state
+        .slot(proc.proc())
+        .filter(slot -> slot.hasProcess() && slot.incarnation() == proc.incarnation().number())
+        .flatMap(ProcSlot::host)
+        .ifPresent(host -> shutdown.awaitExit(proc.proc(), host.clusterNode()));
   }
 
   /**
@@ -352,6 +363,9 @@ public final class Shutdowns {
         shutdown -> {
           if (request.covers(shutdown.world(), shutdown.newestIncarnation())) {
             shutdown.hostReplied(node, result);
+          }
+          if (request instanceof Effect.StopHost && result.ignored().isEmpty()) {
+            shutdown.hostShutDown(node);
           }
         });
   }

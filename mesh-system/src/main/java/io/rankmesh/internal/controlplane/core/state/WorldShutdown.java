@@ -40,6 +40,9 @@ public final class WorldShutdown {
   private final Map<ProcId, ClusterNode> awaitedProcs = new TreeMap<>();
   private final Map<String, ClusterNode> awaitedHosts = new TreeMap<>();
 
+  /** The procs whose exit has not been reported, with the hosts that will report it. */
+  private final Map<ProcId, ClusterNode> awaitedExits = new TreeMap<>();
+
   /** The members of a service that ignore an interrupt, with their hosts. */
   private final Map<WorldCause.CannotStop, ClusterNode> stuck = new LinkedHashMap<>();
 
@@ -125,6 +128,15 @@ public final class WorldShutdown {
     awaitedProcs.put(proc.proc(), proc.clusterNode());
   }
 
+  /**
+   * Waits until a host has reported the exit of an awaited proc. The host's reply to the stop is
+   * not enough: it omits the procs that exited before the request arrived, and it may overtake the
+   * reports of their exits.
+   */
+  public void awaitExit(ProcId proc, ClusterNode host) {
+    awaitedExits.put(proc, host);
+  }
+
   public void awaitHost(ClusterNode node) {
     awaitedHosts.put(node.address(), node);
   }
@@ -175,15 +187,11 @@ public final class WorldShutdown {
     return hadProgress;
   }
 
-  /**
-   * Stops waiting for a proc whose process has exited, and records how it ended. The host's reply
-   * can't be relied on for this, because it omits procs that exited before the host received the
-   * stop request.
-   */
+  /** Stops waiting for a proc whose process has exited, and records how it ended. */
   public void procExited(ProcId proc, long incarnation, ProcExit exit) {
     hasProgress = true;
     if (requested.containsKey(proc) && requested.get(proc).number() == incarnation) {
-      awaitedProcs.remove(proc);
+      stopAwaiting(proc);
       ended.putIfAbsent(
           proc, new ProcTermination(proc, exit.outcome(), ProcTermination.Step.STOPPED));
     }
@@ -191,30 +199,49 @@ public final class WorldShutdown {
 
   public void hostReplied(ClusterNode host, HostStopResult result) {
     awaitedHosts.remove(result.node());
-    result.stuck().stream()
-        .filter(member -> member.proc().world().equals(world))
-        .forEach(member -> stuck.put(member, host));
+    for (WorldCause.CannotStop member : result.stuck()) {
+      if (member.proc().world().equals(world)) {
+        stuck.put(member, host);
+        awaitedExits.remove(member.proc());
+      }
+    }
     for (ProcTermination end :
         result.each().filter(termination -> termination.proc().world().equals(world)).toList()) {
       ended.put(end.proc(), end);
-      awaitedProcs.remove(end.proc());
+      stopAwaiting(end.proc());
     }
+  }
+
+  /** Stops waiting for the reports of a host that has shut down, and so can't resend them. */
+  public void hostShutDown(ClusterNode host) {
+    awaitedExits.values().removeIf(host::equals);
+  }
+
+  private void stopAwaiting(ProcId proc) {
+    awaitedProcs.remove(proc);
+    awaitedExits.remove(proc);
   }
 
   /** Stops waiting for a node that is gone, and for all procs on it. */
   public void nodeGone(ClusterNode node) {
     awaitedHosts.values().removeIf(node::equals);
     awaitedProcs.values().removeIf(node::equals);
+    awaitedExits.values().removeIf(node::equals);
     stuck.values().removeIf(node::equals);
   }
 
   public boolean isComplete() {
-    return !awaitsMembers && awaitedProcs.isEmpty() && awaitedHosts.isEmpty();
+    return !awaitsMembers
+        && awaitedProcs.isEmpty()
+        && awaitedExits.isEmpty()
+        && awaitedHosts.isEmpty();
   }
 
   public ShutdownReport outcome() {
     List<String> unanswered = new ArrayList<>();
-    awaitedProcs.forEach((proc, node) -> unanswered.add("proc " + proc + " on " + node));
+    Map<ProcId, ClusterNode> procs = new TreeMap<>(awaitedExits);
+    procs.putAll(awaitedProcs);
+    procs.forEach((proc, node) -> unanswered.add("proc " + proc + " on " + node));
     awaitedHosts.keySet().forEach(node -> unanswered.add("host on " + node));
     for (WorldCause.CannotStop member : stuck.keySet()) {
       unanswered.add(
