@@ -93,7 +93,7 @@
     <h2.version>2.3.232</h2.version>
     <selenium.version>4.55.0</selenium.version>
     <axe.version>4.11.1</axe.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
     <jspecify.version>1.0.1</jspecify.version>
     <error-prone.version>2.53.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
@@ -796,16 +796,6 @@
         <mesh.test.groups>nightly</mesh.test.groups>
         <mesh.test.excludedGroups/>
         <mesh.test.patience>3</mesh.test.patience>
-      </properties>
-    </profile>
-    <profile>
-      <!-- 1.28.0 is the last that runs on 17, 1.30.0 the first that runs on 25; they agree. -->
-      <id>format-on-jdk-25</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <google-java-format.version>1.30.0</google-java-format.version>
       </properties>
     </profile>
   </profiles>

@@ -10,11 +10,10 @@ public class Greeter {
   record Greet(String name, ActorRef<String> replyTo) implements MeshSerializable {}
 
   static Behavior<Greet> create(SpawnContext spawn) {
-    return Behaviors.receiveMessage(
-        greet -> {
-          greet.replyTo().tell("Hello " + greet.name() + " from rank " + spawn.rank());
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(greet -> {
+      greet.replyTo().tell("Hello " + greet.name() + " from rank " + spawn.rank());
+      return Behaviors.same();
+    });
   }
 
   // Call this on every node. Four ranks spread over the nodes, each with one actor.

@@ -27,12 +27,11 @@ public final class EventSubscription implements AutoCloseable {
     CompletableFuture<EventSubscription> result =
         lifetime.forCaller(
             () -> established.thenApply(done -> new EventSubscription(close, terminated)));
-    result.whenComplete(
-        (subscription, failure) -> {
-          if (failure != null) {
-            close.run();
-          }
-        });
+    result.whenComplete((subscription, failure) -> {
+      if (failure != null) {
+        close.run();
+      }
+    });
     return result;
   }
 

@@ -74,11 +74,10 @@ public record Gathered<R>(ValueMesh<Reply<R>> replies) {
                 .thenComparing(
                     equal -> !(equal.get(0).cause() instanceof FailureCause.ActorTerminated))
                 .thenComparingInt(List::size))
-        .map(
-            equal ->
-                equal.get(0).message()
-                    + FailureGroup.others(
-                        RankSet.of(equal.stream().skip(1).mapToInt(Reply.Failure::rank))))
+        .map(equal ->
+            equal.get(0).message()
+                + FailureGroup.others(
+                    RankSet.of(equal.stream().skip(1).mapToInt(Reply.Failure::rank))))
         .collect(Collectors.joining("\n"));
   }
 

@@ -36,9 +36,8 @@ public record MemberFailure(
   /** Converts this failure to a {@link RankFailure}, so that identical failures can be grouped. */
   RankFailure ofRank() {
     return proc.map(health -> RankFailure.ofProc(actor.owner(), health, at, "", 0))
-        .orElseGet(
-            () ->
-                RankFailure.ofActor(actor, new StackTrace(message(), Optional.empty()), at, "", 0));
+        .orElseGet(() ->
+            RankFailure.ofActor(actor, new StackTrace(message(), Optional.empty()), at, "", 0));
   }
 
   /** Returns text such as {@code train[3].trainer[0]: proc train[3] was killed by signal 9}. */

@@ -255,11 +255,10 @@ public final class Mesh implements Extension, AutoCloseable {
    */
   public static CompletableFuture<Mesh> attach(ActorSystem<?> system, String source) {
     return Lifetime.get(system)
-        .forCaller(
-            () ->
-                discover(system, source)
-                    .thenCompose(
-                        found -> attach(system, found, Optional.of(AddressSource.parse(source)))));
+        .forCaller(() ->
+            discover(system, source)
+                .thenCompose(
+                    found -> attach(system, found, Optional.of(AddressSource.parse(source)))));
   }
 
   private static CompletableFuture<Mesh> attach(
@@ -271,10 +270,9 @@ public final class Mesh implements Extension, AutoCloseable {
     }
     Duration timeout = ClientSettings.from(system.settings().config()).attachTimeout();
     return Lifetime.get(system)
-        .forCaller(
-            () ->
-                Attachment.start(system, Addresses.nodes(contacts), source, timeout)
-                    .thenApply(client -> new Mesh(client, client.pending(), () -> {})));
+        .forCaller(() ->
+            Attachment.start(system, Addresses.nodes(contacts), source, timeout)
+                .thenApply(client -> new Mesh(client, client.pending(), () -> {})));
   }
 
   /**
@@ -356,11 +354,10 @@ public final class Mesh implements Extension, AutoCloseable {
    *     the affected ranks and the causes.
    */
   public CompletableFuture<World> createWorld(WorldSpec spec) {
-    return client.forCaller(
-        () ->
-            shipCode(client.settings().applyTo(spec))
-                .thenCompose(new WorldCreator(client)::create)
-                .thenApply(this::world));
+    return client.forCaller(() ->
+        shipCode(client.settings().applyTo(spec))
+            .thenCompose(new WorldCreator(client)::create)
+            .thenApply(this::world));
   }
 
   /**
@@ -387,11 +384,10 @@ public final class Mesh implements Extension, AutoCloseable {
               + spec.id()
               + ": no other application can take over a world that stops with its creator; remove withStopOnCreatorExit(), or use createWorld");
     }
-    return client.forCaller(
-        () ->
-            shipCode(client.settings().isOwnMesh() ? client.settings().applyTo(spec) : spec)
-                .thenCompose(new WorldCreator(client)::getOrCreate)
-                .thenApply(this::world));
+    return client.forCaller(() ->
+        shipCode(client.settings().isOwnMesh() ? client.settings().applyTo(spec) : spec)
+            .thenCompose(new WorldCreator(client)::getOrCreate)
+            .thenApply(this::world));
   }
 
   private CompletableFuture<WorldSpec> shipCode(WorldSpec spec) {
@@ -408,10 +404,8 @@ public final class Mesh implements Extension, AutoCloseable {
    * @return fails with {@link MeshException} if the world is refused
    */
   public CompletableFuture<Done> requestWorld(WorldSpec spec) {
-    return client.forCaller(
-        () ->
-            shipCode(client.settings().applyTo(spec))
-                .thenCompose(new WorldCreator(client)::request));
+    return client.forCaller(() ->
+        shipCode(client.settings().applyTo(spec)).thenCompose(new WorldCreator(client)::request));
   }
 
   /**
@@ -466,13 +460,12 @@ public final class Mesh implements Extension, AutoCloseable {
       SnapshotFilter filter, Consumer<WorldEvent> consumer) {
     CompletableFuture<Done> established = client.pending();
     CompletableFuture<Done> end = new CompletableFuture<>();
-    end.whenComplete(
-        (done, failure) -> {
-          established.completeExceptionally(
-              failure != null
-                  ? failure
-                  : new MeshException("system: the mesh or this client has stopped"));
-        });
+    end.whenComplete((done, failure) -> {
+      established.completeExceptionally(
+          failure != null
+              ? failure
+              : new MeshException("system: the mesh or this client has stopped"));
+    });
     Consumer<WorldEvent> establishing =
         consumer.andThen(event -> established.complete(Done.getInstance()));
     return EventSubscription.whenEstablished(
@@ -532,10 +525,8 @@ public final class Mesh implements Extension, AutoCloseable {
    * host that Akka reports only as weakly up. Completes at once outside a cluster.
    */
   public CompletableFuture<Done> whenUp() {
-    return client.forCaller(
-        () ->
-            node.map(MeshNode::whenUp)
-                .orElse(CompletableFuture.completedFuture(Done.getInstance())));
+    return client.forCaller(() ->
+        node.map(MeshNode::whenUp).orElse(CompletableFuture.completedFuture(Done.getInstance())));
   }
 
   /**

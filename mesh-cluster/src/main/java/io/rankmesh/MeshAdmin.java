@@ -126,11 +126,10 @@ public final class MeshAdmin {
    * only run services, it begins with the first call that reads it.
    */
   public CompletableFuture<List<FinishedWorld>> finishedWorlds() {
-    return client.forCaller(
-        () ->
-            client
-                .history(new HistoryQuery.AllFinished(), HistoryReply.Finished.class)
-                .thenApply(HistoryReply.Finished::worlds));
+    return client.forCaller(() ->
+        client
+            .history(new HistoryQuery.AllFinished(), HistoryReply.Finished.class)
+            .thenApply(HistoryReply.Finished::worlds));
   }
 
   /**
@@ -163,19 +162,16 @@ public final class MeshAdmin {
    */
   @InternalApi
   public CompletableFuture<List<WorldUsage>> usage(SnapshotFilter filter) {
-    return client.forCaller(
-        () ->
-            filter.worldLabels().isEmpty()
-                ? usageOf(filter.worlds())
-                : client
-                    .snapshot(filter)
-                    .thenApply(
-                        system -> system.worlds().stream().map(WorldSnapshot::world).toList())
-                    .thenCompose(
-                        names ->
-                            names.isEmpty()
-                                ? CompletableFuture.completedFuture(List.of())
-                                : usageOf(names)));
+    return client.forCaller(() ->
+        filter.worldLabels().isEmpty()
+            ? usageOf(filter.worlds())
+            : client
+                .snapshot(filter)
+                .thenApply(system -> system.worlds().stream().map(WorldSnapshot::world).toList())
+                .thenCompose(names ->
+                    names.isEmpty()
+                        ? CompletableFuture.completedFuture(List.of())
+                        : usageOf(names)));
   }
 
   private CompletableFuture<List<WorldUsage>> usageOf(List<WorldId> worlds) {
@@ -194,11 +190,10 @@ public final class MeshAdmin {
    */
   @InternalApi
   public CompletableFuture<WorldUsage> usage(WorldId world, Optional<String> finishedId) {
-    return client.forCaller(
-        () ->
-            client
-                .history(new HistoryQuery.OneUsage(world, finishedId), HistoryReply.Usages.class)
-                .thenApply(found -> found.worlds().get(0)));
+    return client.forCaller(() ->
+        client
+            .history(new HistoryQuery.OneUsage(world, finishedId), HistoryReply.Usages.class)
+            .thenApply(found -> found.worlds().get(0)));
   }
 
   /**
@@ -210,11 +205,10 @@ public final class MeshAdmin {
    */
   @InternalApi
   public CompletableFuture<WorldTimeline> timeline(SliceName where, Optional<String> finishedId) {
-    return client.forCaller(
-        () ->
-            client
-                .history(new HistoryQuery.Timeline(where, finishedId), HistoryReply.Timeline.class)
-                .thenApply(HistoryReply.Timeline::timeline));
+    return client.forCaller(() ->
+        client
+            .history(new HistoryQuery.Timeline(where, finishedId), HistoryReply.Timeline.class)
+            .thenApply(HistoryReply.Timeline::timeline));
   }
 
   /**
@@ -288,11 +282,10 @@ public final class MeshAdmin {
    */
   @InternalApi
   public CompletableFuture<ProcInput> input(SnapshotFilter world, ProcId proc) {
-    return client.forCaller(
-        () ->
-            new HostLookup(client, proc)
-                .find(world)
-                .thenApply(found -> new ProcInput(client, found.proc(), found.node())));
+    return client.forCaller(() ->
+        new HostLookup(client, proc)
+            .find(world)
+            .thenApply(found -> new ProcInput(client, found.proc(), found.node())));
   }
 
   /**
@@ -321,10 +314,9 @@ public final class MeshAdmin {
    *     WorldSpec#withProcsPerHost} ranks of a world.
    */
   public CompletableFuture<List<ProcInfo>> move(SliceName ranks, Optional<String> node) {
-    return client.forCaller(
-        () ->
-            new ChangeRequests(client)
-                .restart(ranks, (world, some) -> new Change.Move(world, some, node)));
+    return client.forCaller(() ->
+        new ChangeRequests(client)
+            .restart(ranks, (world, some) -> new Change.Move(world, some, node)));
   }
 
   /**
@@ -460,10 +452,9 @@ public final class MeshAdmin {
     }
     Duration timeout = ClientSettings.from(system.settings().config()).attachTimeout();
     return Lifetime.get(system)
-        .forCaller(
-            () ->
-                ManualDowning.request(
-                    system, Addresses.nodes(contacts), Addresses.nodes(nodes), timeout));
+        .forCaller(() ->
+            ManualDowning.request(
+                system, Addresses.nodes(contacts), Addresses.nodes(nodes), timeout));
   }
 
   /**

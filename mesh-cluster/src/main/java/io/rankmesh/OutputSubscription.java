@@ -26,12 +26,11 @@ public final class OutputSubscription implements AutoCloseable {
   static CompletableFuture<OutputSubscription> whenEstablished(Lifetime lifetime, OutputFeed feed) {
     CompletableFuture<OutputSubscription> result =
         feed.whenEstablished().thenApply(done -> new OutputSubscription(lifetime, feed));
-    result.whenComplete(
-        (subscription, failure) -> {
-          if (failure != null) {
-            feed.close();
-          }
-        });
+    result.whenComplete((subscription, failure) -> {
+      if (failure != null) {
+        feed.close();
+      }
+    });
     return result;
   }
 

@@ -104,10 +104,9 @@ public record Ownership(
    */
   public Ownership withOwner(ActorContext<?> actor) {
     Behavior<MeshFailure> failing =
-        Behaviors.receiveMessage(
-            failure -> {
-              throw failure;
-            });
+        Behaviors.receiveMessage(failure -> {
+          throw failure;
+        });
     // The supervisor of the actor mesh has already logged the failure.
     SupervisorStrategy silently = SupervisorStrategy.stop().withLoggingEnabled(false);
     ActorRef<MeshFailure> child =

@@ -46,11 +46,8 @@ public final class ProcInput {
    * @return fails with {@link MeshException} if the program has exited or closed its input
    */
   public CompletableFuture<Done> write(byte[] bytes) {
-    return client.forCaller(
-        () ->
-            bytes.length == 0
-                ? CompletableFuture.completedFuture(Done.getInstance())
-                : send(bytes));
+    return client.forCaller(() ->
+        bytes.length == 0 ? CompletableFuture.completedFuture(Done.getInstance()) : send(bytes));
   }
 
   /** Closes the program's standard input. Fails for the same reasons as {@link #write}. */
@@ -75,21 +72,20 @@ public final class ProcInput {
     host.<InputWritten>ask(
             replyTo -> new WriteInput(proc, id, start, part, replyTo),
             client.settings().retryInterval())
-        .whenComplete(
-            (reply, failure) -> {
-              if (failure instanceof TimeoutException) {
-                send(bytes, from, written);
-              } else if (failure != null || !reply.isOpen()) {
-                written.completeExceptionally(
-                    new MeshException("proc " + proc() + ": its standard input is closed"));
-              } else {
-                position = start + part.length;
-                if (end == bytes.length) {
-                  written.complete(Done.getInstance());
-                } else {
-                  send(bytes, end, written);
-                }
-              }
-            });
+        .whenComplete((reply, failure) -> {
+          if (failure instanceof TimeoutException) {
+            send(bytes, from, written);
+          } else if (failure != null || !reply.isOpen()) {
+            written.completeExceptionally(
+                new MeshException("proc " + proc() + ": its standard input is closed"));
+          } else {
+            position = start + part.length;
+            if (end == bytes.length) {
+              written.complete(Done.getInstance());
+            } else {
+              send(bytes, end, written);
+            }
+          }
+        });
   }
 }

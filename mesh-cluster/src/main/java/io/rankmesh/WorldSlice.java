@@ -200,13 +200,11 @@ public sealed class WorldSlice permits World {
             spawnId);
     return client
         .lifetime()
-        .forCaller(
-            () ->
-                spawner
-                    .spawn()
-                    .thenApply(
-                        supervisor ->
-                            new OwnedActorMesh<>(client, shared(name), slice, supervisor)));
+        .forCaller(() ->
+            spawner
+                .spawn()
+                .thenApply(
+                    supervisor -> new OwnedActorMesh<>(client, shared(name), slice, supervisor)));
   }
 
   /**
@@ -248,10 +246,8 @@ public sealed class WorldSlice permits World {
     Ranks ranks = new Ranks(slice.baseRanks().boxed().toList());
     return client
         .lifetime()
-        .forCaller(
-            () ->
-                new ChangeRequests(client.controlPlaneClient())
-                    .restart(client.watch(), ranks, change));
+        .forCaller(() ->
+            new ChangeRequests(client.controlPlaneClient()).restart(client.watch(), ranks, change));
   }
 
   /**
@@ -276,10 +272,9 @@ public sealed class WorldSlice permits World {
   public CompletableFuture<StopReport> stopActors(String name) {
     return client
         .lifetime()
-        .forCaller(
-            () ->
-                new ActorCalls(client, name)
-                    .stopReport(slice, client.settings().stopTimeout(), stop -> {}));
+        .forCaller(() ->
+            new ActorCalls(client, name)
+                .stopReport(slice, client.settings().stopTimeout(), stop -> {}));
   }
 
   private ActorMesh.Shared shared(String name) {

@@ -303,12 +303,11 @@ public final class WorldSpec {
   }
 
   private WorldSpec withRespawn(boolean all, Optional<Restarts> limit) {
-    return with(
-        copy -> {
-          copy.isRespawned = true;
-          copy.restartsAll = all;
-          copy.restarts = limit;
-        });
+    return with(copy -> {
+      copy.isRespawned = true;
+      copy.restartsAll = all;
+      copy.restarts = limit;
+    });
   }
 
   public WorldId id() {

@@ -127,11 +127,10 @@ class ActorsByNameTest {
   }
 
   private static void awaitUnhealthy(WorldId world) {
-    Waiting.untilAsserted(
-        () ->
-            assertThat(get(local.mesh().snapshot(SnapshotFilter.world(world))).worlds().get(0))
-                .extracting(WorldSnapshot::status)
-                .isInstanceOf(WorldStatus.Unhealthy.class));
+    Waiting.untilAsserted(() ->
+        assertThat(get(local.mesh().snapshot(SnapshotFilter.world(world))).worlds().get(0))
+            .extracting(WorldSnapshot::status)
+            .isInstanceOf(WorldStatus.Unhealthy.class));
   }
 
   @Test

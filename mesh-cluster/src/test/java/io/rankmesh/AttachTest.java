@@ -320,25 +320,23 @@ class AttachTest {
 
     assertThat(client.printTree().lines().filter(line -> line.contains("-> mesh-contacts-")))
         .hasSize(attachments);
-    Waiting.untilAsserted(
-        () ->
-            assertThat(
-                    client
-                        .printTree()
-                        .lines()
-                        .filter(line -> line.matches(".*-> mesh-(lifetime|ask-).*")))
-                .as("the actors that the attempts have left")
-                .singleElement()
-                .asString()
-                .contains("mesh-lifetime"));
+    Waiting.untilAsserted(() ->
+        assertThat(
+                client
+                    .printTree()
+                    .lines()
+                    .filter(line -> line.matches(".*-> mesh-(lifetime|ask-).*")))
+            .as("the actors that the attempts have left")
+            .singleElement()
+            .asString()
+            .contains("mesh-lifetime"));
   }
 
   private static Behavior<ClusterEvent.MemberEvent> recorder() {
-    return Behaviors.receiveMessage(
-        event -> {
-          MEMBERSHIP.add(event);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(event -> {
+      MEMBERSHIP.add(event);
+      return Behaviors.same();
+    });
   }
 
   private static Mesh attach(ActorSystem<Void> client) {

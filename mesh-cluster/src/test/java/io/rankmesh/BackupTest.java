@@ -137,11 +137,10 @@ class BackupTest {
             Files.createDirectory(directory.resolve("empty")), "does not have the state",
             directory.resolve("missing"), "does not exist");
 
-    sources.forEach(
-        (source, why) ->
-            assertThatThrownBy(() -> MeshAdmin.restore(source, store, 1))
-                .isInstanceOf(MeshException.class)
-                .hasMessageContainingAll(source.toString(), why));
+    sources.forEach((source, why) ->
+        assertThatThrownBy(() -> MeshAdmin.restore(source, store, 1))
+            .isInstanceOf(MeshException.class)
+            .hasMessageContainingAll(source.toString(), why));
     assertThat(store).doesNotExist();
     assertThatThrownBy(() -> MeshAdmin.restore(backup, original.resolve("store"), 1))
         .hasMessageContaining("is not empty");

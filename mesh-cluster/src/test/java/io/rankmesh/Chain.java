@@ -20,15 +20,14 @@ final class Chain {
   private Chain() {}
 
   private static Behavior<Grow> create(SpawnContext spawn, Params params) {
-    return Behaviors.receive(
-        (context, grow) -> {
-          if (grow.links() == 0) {
-            grow.replyTo().tell(spawn.rank());
-          } else {
-            extend(Mesh.get(context.getSystem()), spawn, grow);
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receive((context, grow) -> {
+      if (grow.links() == 0) {
+        grow.replyTo().tell(spawn.rank());
+      } else {
+        extend(Mesh.get(context.getSystem()), spawn, grow);
+      }
+      return Behaviors.same();
+    });
   }
 
   private static void extend(Mesh mesh, SpawnContext spawn, Grow grow) {

@@ -236,11 +236,10 @@ class ControlMessagesTest {
   }
 
   private static Behavior<Object> recorder(Queue<Object> messages) {
-    return Behaviors.receiveMessage(
-        message -> {
-          messages.add(message);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      messages.add(message);
+      return Behaviors.same();
+    });
   }
 
   private static <T> ActorRef<T> fromMesh(String reference) {

@@ -93,10 +93,9 @@ class DeathWatchTest {
                 .createWorld(
                     WorldSpec.named("members").withJvmProcs("-Dmesh.proc.cluster-member=on")));
 
-    Waiting.untilAsserted(
-        () ->
-            assertThat(Cluster.get(local.system()).state().getMembers())
-                .anyMatch(member -> member.hasRole(MeshRoles.PROC)));
+    Waiting.untilAsserted(() ->
+        assertThat(Cluster.get(local.system()).state().getMembers())
+            .anyMatch(member -> member.hasRole(MeshRoles.PROC)));
     get(members.stop());
   }
 }

@@ -189,10 +189,9 @@ class DeliveriesTest {
     ActorMesh<Message> stores = spawn(Node.OTHER);
     get(world.at(1).stopActors(name));
     stores =
-        stores.withReturnHandler(
-            message -> {
-              throw new Error("defect");
-            });
+        stores.withReturnHandler(message -> {
+          throw new Error("defect");
+        });
 
     failure(stores.deliver(chunk(1, 10)), UndeliverableException.class);
 
@@ -281,10 +280,8 @@ class DeliveriesTest {
     assertThat(failure(put(stores, 10, 10), MeshException.class))
         .hasMessageContaining(member(1).toString());
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                stores.flow(
-                    0, (Chunk chunk) -> stores.ask(Integer.class, to -> new Put(chunk, to))));
+        .isThrownBy(() ->
+            stores.flow(0, (Chunk chunk) -> stores.ask(Integer.class, to -> new Put(chunk, to))));
   }
 
   @Test

@@ -104,11 +104,10 @@ class EarlyMessageTest {
 
   private static <T> ActorRef<T> spawn(ActorSystem<?> node, Consumer<T> handler) {
     return node.systemActorOf(
-        Behaviors.receiveMessage(
-            message -> {
-              handler.accept(message);
-              return Behaviors.same();
-            }),
+        Behaviors.receiveMessage(message -> {
+          handler.accept(message);
+          return Behaviors.same();
+        }),
         "recorder-" + UUID.randomUUID(),
         Props.empty());
   }

@@ -71,34 +71,32 @@ final class Echo {
   }
 
   private Behavior<Command> behavior(SpawnContext where) {
-    return Behaviors.receiveMessage(
-        command -> {
-          if (command instanceof Remember remember) {
-            texts.add(remember.text());
-            points.add(where.currentCast().map(cast -> cast.point().toString()).orElse(""));
-          } else if (command instanceof Recall recall) {
-            recall.replyTo().tell(new Heard(rank, List.copyOf(texts)));
-          } else if (command instanceof RecallPoints recall) {
-            recall.replyTo().tell(new Heard(rank, List.copyOf(points)));
-          } else if (command instanceof StaySilent silent) {
-            unanswered.add(silent.replyTo());
-          } else if (command instanceof Speak) {
-            unanswered.forEach(replyTo -> replyTo.tell(new Heard(rank, List.copyOf(texts))));
-          } else if (command instanceof Complain complain) {
-            System.err.println(complain.text());
-          } else if (command instanceof Hang) {
-            new CountDownLatch(1).await();
-          } else if (command instanceof Pass pass) {
-            where
-                .ports()
-                .deliver(
-                    where.proc().world().proc(pass.rank()).actor(where.meshName(), 0), new Speak())
-                .whenComplete((done, failure) -> pass.replyTo().tell(String.valueOf(failure)));
-          } else if (command instanceof Throw) {
-            throw new IllegalStateException("told to");
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(command -> {
+      if (command instanceof Remember remember) {
+        texts.add(remember.text());
+        points.add(where.currentCast().map(cast -> cast.point().toString()).orElse(""));
+      } else if (command instanceof Recall recall) {
+        recall.replyTo().tell(new Heard(rank, List.copyOf(texts)));
+      } else if (command instanceof RecallPoints recall) {
+        recall.replyTo().tell(new Heard(rank, List.copyOf(points)));
+      } else if (command instanceof StaySilent silent) {
+        unanswered.add(silent.replyTo());
+      } else if (command instanceof Speak) {
+        unanswered.forEach(replyTo -> replyTo.tell(new Heard(rank, List.copyOf(texts))));
+      } else if (command instanceof Complain complain) {
+        System.err.println(complain.text());
+      } else if (command instanceof Hang) {
+        new CountDownLatch(1).await();
+      } else if (command instanceof Pass pass) {
+        where
+            .ports()
+            .deliver(where.proc().world().proc(pass.rank()).actor(where.meshName(), 0), new Speak())
+            .whenComplete((done, failure) -> pass.replyTo().tell(String.valueOf(failure)));
+      } else if (command instanceof Throw) {
+        throw new IllegalStateException("told to");
+      }
+      return Behaviors.same();
+    });
   }
 
   /** Registers the type on each proc with this class path. */

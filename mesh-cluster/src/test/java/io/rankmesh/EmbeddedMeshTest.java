@@ -71,13 +71,12 @@ class EmbeddedMeshTest {
     }
 
     lost.forEach(node -> get("the exit of " + node.address(), node.getWhenTerminated()));
-    Waiting.untilAsserted(
-        () ->
-            assertThat(get(mesh.snapshot(SnapshotFilter.all())).worlds())
-                .filteredOn(world -> world.status() instanceof WorldStatus.Live)
-                .flatExtracting(WorldSnapshot::procs)
-                .extracting(ProcInfo::node)
-                .containsExactly(Nodes.address(spare)));
+    Waiting.untilAsserted(() ->
+        assertThat(get(mesh.snapshot(SnapshotFilter.all())).worlds())
+            .filteredOn(world -> world.status() instanceof WorldStatus.Live)
+            .flatExtracting(WorldSnapshot::procs)
+            .extracting(ProcInfo::node)
+            .containsExactly(Nodes.address(spare)));
   }
 
   /** Starts a node, and waits until all nodes see it up and it counts for a takeover. */
@@ -89,11 +88,10 @@ class EmbeddedMeshTest {
     Mesh.get(node);
     Nodes.joinTo(Nodes.address(nodes.get(0)), node);
     for (ActorSystem<Void> observer : nodes) {
-      Waiting.untilAsserted(
-          () ->
-              assertThat(Cluster.get(observer).state().getMembers())
-                  .filteredOn(member -> member.status() == MemberStatus.up())
-                  .hasSameSizeAs(nodes));
+      Waiting.untilAsserted(() ->
+          assertThat(Cluster.get(observer).state().getMembers())
+              .filteredOn(member -> member.status() == MemberStatus.up())
+              .hasSameSizeAs(nodes));
     }
     Waiting.get(MeshNode.get(node).whenCaughtUp());
     return node;

@@ -50,7 +50,8 @@ class GatheredTest {
             proc train[3] was killed by signal 9
               so train[3].a[0]: did not reply
             something else
-            train[0].a[0]: did not reply within 5000 ms, and 1 more rank (2)""");
+            train[0].a[0]: did not reply within 5000 ms, and 1 more rank (2)\
+            """);
   }
 
   private static Reply<String> failure(int rank, String cause) {

@@ -103,11 +103,9 @@ class GetOrCreateWorldTest {
     World old = get(mesh.getOrCreateWorld(spec));
     mesh.stop(List.of(spec.id()), Duration.ofHours(1));
     WorldSpec next = WorldSpec.named("slow");
-    Waiting.untilAsserted(
-        () ->
-            assertThatThrownBy(
-                    () -> get(mesh.getOrCreateWorld(next.withTimeout(Duration.ofNanos(1)))))
-                .hasMessageContaining("is being stopped"));
+    Waiting.untilAsserted(() ->
+        assertThatThrownBy(() -> get(mesh.getOrCreateWorld(next.withTimeout(Duration.ofNanos(1)))))
+            .hasMessageContaining("is being stopped"));
 
     CompletableFuture<World> created = mesh.getOrCreateWorld(next);
     get(mesh.stop(List.of(spec.id()), Duration.ZERO));

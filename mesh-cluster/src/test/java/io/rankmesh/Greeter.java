@@ -19,11 +19,10 @@ final class Greeter {
   record Greeting(String text) implements MeshSerializable {}
 
   static Behavior<Greet> create(SpawnContext spawn, Params params) {
-    return Behaviors.receiveMessage(
-        greet -> {
-          String text = params.salutation() + " " + greet.name() + " from " + spawn.point();
-          greet.replyTo().tell(new Greeting(text));
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(greet -> {
+      String text = params.salutation() + " " + greet.name() + " from " + spawn.point();
+      greet.replyTo().tell(new Greeting(text));
+      return Behaviors.same();
+    });
   }
 }

@@ -32,12 +32,11 @@ final class Hog {
   private Hog() {}
 
   private static Behavior<Command> create() {
-    return Behaviors.setup(
-        context ->
-            Behaviors.receive(Command.class)
-                .onMessage(BlockThreads.class, block -> blockThreads(context, block.replyTo()))
-                .onMessage(Flood.class, flood -> flood(flood.target()))
-                .build());
+    return Behaviors.setup(context ->
+        Behaviors.receive(Command.class)
+            .onMessage(BlockThreads.class, block -> blockThreads(context, block.replyTo()))
+            .onMessage(Flood.class, flood -> flood(flood.target()))
+            .build());
   }
 
   private static Behavior<Command> blockThreads(

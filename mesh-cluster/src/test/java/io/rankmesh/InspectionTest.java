@@ -77,11 +77,10 @@ class InspectionTest {
     node = "akka://" + kit.system().name();
     kit.system()
         .systemActorOf(
-            Behaviors.receiveMessage(
-                (HostMessage message) -> {
-                  host.ref().tell(message);
-                  return Behaviors.same();
-                }),
+            Behaviors.receiveMessage((HostMessage message) -> {
+              host.ref().tell(message);
+              return Behaviors.same();
+            }),
             "mesh-host",
             Props.empty());
   }

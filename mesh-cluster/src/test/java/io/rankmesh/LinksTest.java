@@ -68,11 +68,10 @@ class LinksTest {
     node = "akka://" + kit.system().name();
     kit.system()
         .systemActorOf(
-            Behaviors.receiveMessage(
-                (HostMessage message) -> {
-                  host.ref().tell(message);
-                  return Behaviors.same();
-                }),
+            Behaviors.receiveMessage((HostMessage message) -> {
+              host.ref().tell(message);
+              return Behaviors.same();
+            }),
             "mesh-host",
             Props.empty());
   }

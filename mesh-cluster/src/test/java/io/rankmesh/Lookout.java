@@ -36,24 +36,22 @@ final class Lookout {
   private Lookout() {}
 
   static Behavior<Message> create(SpawnContext where, Params params) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.receiveMessage(
-                message -> {
-                  if (message instanceof Where ask) {
-                    ask.replyTo().tell(new Here(where.rank(), context.getSelf()));
-                  } else if (message instanceof Watch watch) {
-                    context.watchWith(watch.other(), new Gone(watch.replyTo()));
-                    watch.replyTo().tell(new Seen(where.rank(), false));
-                  } else if (message instanceof Gone gone) {
-                    gone.replyTo().tell(new Seen(where.rank(), true));
-                  } else if (message instanceof CountWorlds ask) {
-                    Mesh.get(context.getSystem())
-                        .snapshot(SnapshotFilter.all())
-                        .thenAccept(now -> ask.replyTo().tell(now.worlds().size()));
-                  }
-                  return Behaviors.same();
-                }));
+    return Behaviors.setup(context ->
+        Behaviors.receiveMessage(message -> {
+          if (message instanceof Where ask) {
+            ask.replyTo().tell(new Here(where.rank(), context.getSelf()));
+          } else if (message instanceof Watch watch) {
+            context.watchWith(watch.other(), new Gone(watch.replyTo()));
+            watch.replyTo().tell(new Seen(where.rank(), false));
+          } else if (message instanceof Gone gone) {
+            gone.replyTo().tell(new Seen(where.rank(), true));
+          } else if (message instanceof CountWorlds ask) {
+            Mesh.get(context.getSystem())
+                .snapshot(SnapshotFilter.all())
+                .thenAccept(now -> ask.replyTo().tell(now.worlds().size()));
+          }
+          return Behaviors.same();
+        }));
   }
 
   /** Registers the type on each proc with this class path. */

@@ -105,10 +105,9 @@ class LostNodesTest {
 
     assertThat(get(echo.ask(Echo.Heard.class, Echo.Recall::new).gather()).failures())
         .hasSize(2)
-        .allSatisfy(
-            failure ->
-                assertThat(failure)
-                    .containsPattern("before\\[.*(has terminated|cannot reply|was on )"));
+        .allSatisfy(failure ->
+            assertThat(failure)
+                .containsPattern("before\\[.*(has terminated|cannot reply|was on )"));
     next(WorldEvent.Unhealthy.class);
     int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     Nodes.joinTo(Nodes.address(control), nodes.node(port, MeshRoles.HOST));

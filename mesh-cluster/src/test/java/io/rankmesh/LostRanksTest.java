@@ -89,9 +89,8 @@ class LostRanksTest {
         .containsExactly(
             "many[0].echo[0]: failed: java.lang.IllegalStateException: told to",
             "many[77].echo[0]: failed: java.lang.IllegalStateException: told to");
-    Waiting.untilAsserted(
-        () ->
-            assertThat(returned).containsExactlyInAnyOrder("many[0].echo[0]", "many[77].echo[0]"));
+    Waiting.untilAsserted(() ->
+        assertThat(returned).containsExactlyInAnyOrder("many[0].echo[0]", "many[77].echo[0]"));
     get(world.stop());
   }
 
@@ -173,11 +172,10 @@ class LostRanksTest {
     assertThat(get(mesh.failures())).extracting(MemberFailure::rank).containsExactly(1);
 
     LostProcs.end(local.system(), world.procs().get(1));
-    Waiting.untilAsserted(
-        () ->
-            assertThatThrownBy(() -> get(world.whenRunning()))
-                .hasMessageStartingWith("world once: once[1] has exceeded the restart limit")
-                .hasMessageContaining("proc once[1] exited"));
+    Waiting.untilAsserted(() ->
+        assertThatThrownBy(() -> get(world.whenRunning()))
+            .hasMessageStartingWith("world once: once[1] has exceeded the restart limit")
+            .hasMessageContaining("proc once[1] exited"));
     get(world.at(0).whenRunning());
     get(world.stop());
     assertThatThrownBy(() -> get(world.whenRunning())).hasMessageStartingWith("world once: it ");

@@ -97,9 +97,8 @@ class MixedVersionsTest {
   }
 
   private void awaitLog(String... parts) {
-    Waiting.untilAsserted(
-        () ->
-            assertThat(logged.list).anySatisfy(event -> assertThat(textOf(event)).contains(parts)));
+    Waiting.untilAsserted(() ->
+        assertThat(logged.list).anySatisfy(event -> assertThat(textOf(event)).contains(parts)));
   }
 
   @Test
@@ -145,10 +144,9 @@ class MixedVersionsTest {
     subscriber.expectMessageClass(WorldUpdate.State.class, Waiting.LIMIT);
 
     controlPlane.tell(new SystemMessage.MarkFailed("job", new WorldCause.JobFailed("why")));
-    Waiting.untilAsserted(
-        () ->
-            assertThat(get(Links.get(newer).report()).links())
-                .anyMatch(link -> !link.returned().isEmpty()));
+    Waiting.untilAsserted(() ->
+        assertThat(get(Links.get(newer).report()).links())
+            .anyMatch(link -> !link.returned().isEmpty()));
     get(mesh.requestWorld(WorldSpec.named("later").withShape("rank=1")));
 
     subscriber.fishForMessage(

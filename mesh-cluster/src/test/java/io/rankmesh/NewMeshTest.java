@@ -102,9 +102,8 @@ class NewMeshTest {
         .hasMessageContaining("a new or restored mesh has replaced its mesh");
     World next = get(mesh.createWorld(onBothHosts()));
     assertThat(next.procs())
-        .noneMatch(
-            proc ->
-                old.procs().stream().anyMatch(it -> it.incarnation().equals(proc.incarnation())));
+        .noneMatch(proc ->
+            old.procs().stream().anyMatch(it -> it.incarnation().equals(proc.incarnation())));
     assertThat(starts).as("the starts while an old member runs").isEmpty();
 
     released.complete(null);

@@ -60,31 +60,28 @@ final class NumberStream {
   private static Behavior<Report> source(SpawnContext spawn, String unused) {
     NumberStream stream = new NumberStream(spawn.ports());
     ALL.put(spawn.proc(), stream);
-    return Behaviors.setup(
-        context -> {
-          spawn.ports().onReturned(context.spawnAnonymous(addTo(stream.returned)));
-          return addTo(stream.reports);
-        });
+    return Behaviors.setup(context -> {
+      spawn.ports().onReturned(context.spawnAnonymous(addTo(stream.returned)));
+      return addTo(stream.reports);
+    });
   }
 
   private static <M> Behavior<M> addTo(Queue<M> queue) {
-    return Behaviors.receiveMessage(
-        message -> {
-          queue.add(message);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      queue.add(message);
+      return Behaviors.same();
+    });
   }
 
   private static Behavior<Message> sink(SpawnContext spawn, String unused) {
-    return Behaviors.receiveMessage(
-        message -> {
-          Numbered numbered = message instanceof Asked ask ? ask.numbered() : (Numbered) message;
-          spawn.ports().send(numbered.source(), new Report(numbered.number(), spawn.incarnation()));
-          if (message instanceof Asked ask) {
-            ask.replyTo().tell(numbered.number());
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      Numbered numbered = message instanceof Asked ask ? ask.numbered() : (Numbered) message;
+      spawn.ports().send(numbered.source(), new Report(numbered.number(), spawn.incarnation()));
+      if (message instanceof Asked ask) {
+        ask.replyTo().tell(numbered.number());
+      }
+      return Behaviors.same();
+    });
   }
 
   /** Sends a number by name. */

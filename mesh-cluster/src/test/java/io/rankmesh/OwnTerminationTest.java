@@ -63,11 +63,11 @@ class OwnTerminationTest {
 
     String settings() {
       return """
-          akka.coordinated-shutdown.run-by-actor-system-terminate = %s
-          akka.coordinated-shutdown.terminate-actor-system = on
-          akka.coordinated-shutdown.default-phase-timeout = 1h
-          akka.cluster.run-coordinated-shutdown-when-down = on
-          """
+      akka.coordinated-shutdown.run-by-actor-system-terminate = %s
+      akka.coordinated-shutdown.terminate-actor-system = on
+      akka.coordinated-shutdown.default-phase-timeout = 1h
+      akka.cluster.run-coordinated-shutdown-when-down = on
+      """
           .formatted(this != WITHOUT_COORDINATED_SHUTDOWN);
     }
 
@@ -286,10 +286,9 @@ class OwnTerminationTest {
   }
 
   private static Behavior<Refuse> refusing() {
-    return Behaviors.receiveMessage(
-        request -> {
-          request.replyTo().tell(StatusReply.error("sold out"));
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(request -> {
+      request.replyTo().tell(StatusReply.error("sold out"));
+      return Behaviors.same();
+    });
   }
 }

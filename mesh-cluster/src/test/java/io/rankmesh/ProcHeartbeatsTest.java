@@ -84,11 +84,10 @@ class ProcHeartbeatsTest {
         local
             .system()
             .systemActorOf(
-                Behaviors.<String>receiveMessage(
-                    message -> {
-                      flooding.complete(message);
-                      return Behaviors.same();
-                    }),
+                Behaviors.<String>receiveMessage(message -> {
+                  flooding.complete(message);
+                  return Behaviors.same();
+                }),
                 "sink",
                 Props.empty());
     hog.cast(new Hog.Flood(sink));

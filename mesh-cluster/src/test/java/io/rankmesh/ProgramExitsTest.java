@@ -174,9 +174,8 @@ class ProgramExitsTest {
     get(old.stop());
     create(readers);
 
-    assertThatThrownBy(
-            () ->
-                get(LOCAL.mesh().admin().input(SnapshotFilter.world(old.ref()), old.id().proc(0))))
+    assertThatThrownBy(() ->
+            get(LOCAL.mesh().admin().input(SnapshotFilter.world(old.ref()), old.id().proc(0))))
         .hasMessage("world reused: there is no such world");
   }
 

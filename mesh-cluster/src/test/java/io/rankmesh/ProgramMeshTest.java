@@ -81,12 +81,11 @@ class ProgramMeshTest {
         ActorMesh<String> missing =
             world
                 .actors("missing", String.class)
-                .withReturnHandler(
-                    message -> {
-                      terminated.join();
-                      running.mesh().stop(world.id()).join(); // outlasts the rest of close
-                      returned.incrementAndGet();
-                    });
+                .withReturnHandler(message -> {
+                  terminated.join();
+                  running.mesh().stop(world.id()).join(); // outlasts the rest of close
+                  returned.incrementAndGet();
+                });
         missing.cast("ping");
       }
 

@@ -121,11 +121,10 @@ class RemovedHostTest {
     control = nodes.control();
     host = nodes.node(MeshRoles.HOST);
     Behavior<ThisActorSystemQuarantinedEvent> recorder =
-        Behaviors.receiveMessage(
-            notice -> {
-              notices.add(notice);
-              return Behaviors.same();
-            });
+        Behaviors.receiveMessage(notice -> {
+          notices.add(notice);
+          return Behaviors.same();
+        });
     host.classicSystem()
         .eventStream()
         .subscribe(

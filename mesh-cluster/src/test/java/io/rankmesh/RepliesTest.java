@@ -134,19 +134,18 @@ class RepliesTest {
   }
 
   private static Behavior<Message> oracle(SpawnContext where, String unused) {
-    return Behaviors.receiveMessage(
-        message -> {
-          if (message instanceof Question question) {
-            answer(question, where.rank());
-          } else if (message instanceof Nested nested) {
-            answer(nested.question(), where.rank());
-          } else if (message instanceof Plain plain) {
-            answer(new Question(plain.answer, plain.data, plain.replyTo), where.rank());
-          } else if (((Note) message).data().length == LARGE) {
-            NOTED.incrementAndGet();
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      if (message instanceof Question question) {
+        answer(question, where.rank());
+      } else if (message instanceof Nested nested) {
+        answer(nested.question(), where.rank());
+      } else if (message instanceof Plain plain) {
+        answer(new Question(plain.answer, plain.data, plain.replyTo), where.rank());
+      } else if (((Note) message).data().length == LARGE) {
+        NOTED.incrementAndGet();
+      }
+      return Behaviors.same();
+    });
   }
 
   private static void answer(Question question, int rank) {

@@ -225,12 +225,11 @@ class RequestedRestartsTest {
     static final CompletableFuture<Runnable> RELEASE = new CompletableFuture<>();
 
     private static Behavior<Question> keep() {
-      return Behaviors.receive(
-          (context, first) -> {
-            ActorRef<Question> self = context.getSelf();
-            RELEASE.complete(() -> self.tell(new Question(null, first.replyTo())));
-            return Behaviors.receiveMessage(Question::replyIfReleased);
-          });
+      return Behaviors.receive((context, first) -> {
+        ActorRef<Question> self = context.getSelf();
+        RELEASE.complete(() -> self.tell(new Question(null, first.replyTo())));
+        return Behaviors.receiveMessage(Question::replyIfReleased);
+      });
     }
 
     private Behavior<Question> replyIfReleased() {
@@ -258,10 +257,8 @@ class RequestedRestartsTest {
             .withTimeout(Duration.ofMillis(1));
 
     var restart = world.restart();
-    Waiting.untilAsserted(
-        () ->
-            assertThatThrownBy(() -> get(probe.one()))
-                .hasMessageContaining("could not be delivered"));
+    Waiting.untilAsserted(() ->
+        assertThatThrownBy(() -> get(probe.one())).hasMessageContaining("could not be delivered"));
     release.run();
 
     assertThat(get(reply)).isEqualTo("late");

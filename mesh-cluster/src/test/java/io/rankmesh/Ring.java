@@ -27,27 +27,26 @@ final class Ring {
   static Behavior<Message> create(SpawnContext spawn, Params params) {
     int nextRank = (spawn.rank() + 1) % spawn.worldSize();
     ActorId next = spawn.proc().world().proc(nextRank).actor(spawn.meshName(), 0);
-    return Behaviors.setup(
-        context -> {
-          spawn.ports().onReturned(context.messageAdapter(Undeliverable.class, Returned::new));
-          return Behaviors.receive(Message.class)
-              .onMessage(
-                  Token.class,
-                  token -> {
-                    if (token.hops() == 0) {
-                      token.home().tell(new Arrived(spawn.rank()));
-                    } else {
-                      spawn.ports().send(next, new Token(token.hops() - 1, token.home()));
-                    }
-                    return Behaviors.same();
-                  })
-              .onMessage(
-                  Returned.class,
-                  returned -> {
-                    context.getLog().warn("{}: {}", next, returned.token().cause());
-                    return Behaviors.same();
-                  })
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      spawn.ports().onReturned(context.messageAdapter(Undeliverable.class, Returned::new));
+      return Behaviors.receive(Message.class)
+          .onMessage(
+              Token.class,
+              token -> {
+                if (token.hops() == 0) {
+                  token.home().tell(new Arrived(spawn.rank()));
+                } else {
+                  spawn.ports().send(next, new Token(token.hops() - 1, token.home()));
+                }
+                return Behaviors.same();
+              })
+          .onMessage(
+              Returned.class,
+              returned -> {
+                context.getLog().warn("{}: {}", next, returned.token().cause());
+                return Behaviors.same();
+              })
+          .build();
+    });
   }
 }

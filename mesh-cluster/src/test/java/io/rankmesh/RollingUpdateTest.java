@@ -95,11 +95,10 @@ class RollingUpdateTest {
     ActorSystem<Void> second = start(ReservedPorts.next(), 1, LONG_MARGIN);
     assertThat(second.printTree()).doesNotContain("-> recorder");
 
-    Waiting.untilAsserted(
-        () -> {
-          get(Mesh.get(first).admin().finishedWorlds());
-          assertThat(second.printTree()).contains("-> recorder");
-        });
+    Waiting.untilAsserted(() -> {
+      get(Mesh.get(first).admin().finishedWorlds());
+      assertThat(second.printTree()).contains("-> recorder");
+    });
   }
 
   @Test
@@ -296,11 +295,10 @@ class RollingUpdateTest {
     ActorSystem<Void> lost = nodes.get(0);
     List<ActorSystem<Void>> others = nodes.subList(1, 3);
     awaitEvenLayout();
-    Waiting.untilAsserted(
-        () ->
-            assertThat(get(replicas(lost).ask(String.class, Locate::new).gather()).successes())
-                .hasSize(3)
-                .doesNotHaveDuplicates());
+    Waiting.untilAsserted(() ->
+        assertThat(get(replicas(lost).ask(String.class, Locate::new).gather()).successes())
+            .hasSize(3)
+            .doesNotHaveDuplicates());
     others.forEach(node -> get(replicas(node).ask(String.class, Locate::new).barrier()));
 
     others.forEach(node -> Network.disconnect(node, lost.address()));
@@ -317,11 +315,10 @@ class RollingUpdateTest {
 
   private static ActorMesh<Locate> replicas(ActorSystem<Void> node) {
     Behavior<Locate> member =
-        Behaviors.receiveMessage(
-            locate -> {
-              locate.replyTo().tell(Nodes.address(node));
-              return Behaviors.same();
-            });
+        Behaviors.receiveMessage(locate -> {
+          locate.replyTo().tell(Nodes.address(node));
+          return Behaviors.same();
+        });
     return Mesh.get(node)
         .service(
             ServiceSpec.of("copies", "replica=3", Locate.class, spawn -> member)
@@ -445,10 +442,9 @@ class RollingUpdateTest {
                 100,
                 tick ->
                     request(index, sender, tick.second() + 1, node)
-                        .whenComplete(
-                            (done, failure) ->
-                                Optional.ofNullable(failure)
-                                    .ifPresent(e -> violations.add(e.toString()))))
+                        .whenComplete((done, failure) ->
+                            Optional.ofNullable(failure)
+                                .ifPresent(e -> violations.add(e.toString()))))
             .toMat(Sink.ignore(), Keep.both())
             .run(node);
     CoordinatedShutdown.get(node)
@@ -471,10 +467,9 @@ class RollingUpdateTest {
   }
 
   private void awaitEvenLayout() {
-    Waiting.untilAsserted(
-        () ->
-            assertThat(nodes)
-                .map(node -> Collections.frequency(running.values(), Nodes.address(node)))
-                .containsOnly(RANKS / nodes.size()));
+    Waiting.untilAsserted(() ->
+        assertThat(nodes)
+            .map(node -> Collections.frequency(running.values(), Nodes.address(node)))
+            .containsOnly(RANKS / nodes.size()));
   }
 }

@@ -52,10 +52,9 @@ class SeveralNodesTest {
   void dedicatedHostsReceiveTheirRanks() {
     assertThat(world.procs())
         .hasSize(RANKS)
-        .allSatisfy(
-            proc ->
-                assertThat(proc.node())
-                    .isEqualTo(Nodes.address(proc.proc().rank().value() < 8 ? first : second)));
+        .allSatisfy(proc ->
+            assertThat(proc.node())
+                .isEqualTo(Nodes.address(proc.proc().rank().value() < 8 ? first : second)));
   }
 
   @Test

@@ -159,10 +159,9 @@ class SoleNodeServiceTest {
                         "part=2,copy=2",
                         Object.class,
                         spawn ->
-                            Behaviors.<Object>receiveMessage(
-                                any -> {
-                                  throw new IllegalStateException("corrupt");
-                                }))
+                            Behaviors.<Object>receiveMessage(any -> {
+                              throw new IllegalStateException("corrupt");
+                            }))
                     .withReplicas("copy"));
     ActorMesh<Object> shard = index.slice("part", 1);
     String here = "node " + node.address().hostPort().replaceFirst(".*@", "");
@@ -215,13 +214,12 @@ class SoleNodeServiceTest {
     CountDownLatch entered = new CountDownLatch(1);
     CompletableFuture<Done> database = new CompletableFuture<>();
     Behavior<Ping> member =
-        Behaviors.receiveMessage(
-            ping -> {
-              entered.countDown();
-              database.join();
-              ping.replyTo().tell("pong");
-              return Behaviors.same();
-            });
+        Behaviors.receiveMessage(ping -> {
+          entered.countDown();
+          database.join();
+          ping.replyTo().tell("pong");
+          return Behaviors.same();
+        });
     Mesh mesh = Mesh.get(node);
     ActorMesh<Ping> ledger = mesh.service("ledger", "part=1", Ping.class, spawn -> member);
     WorldId world = new WorldId("ledger");

@@ -54,20 +54,19 @@ class StatusRepliesTest {
   record Item(String id, Optional<Long> count) implements MeshSerializable {}
 
   private static Behavior<Message> shelf(SpawnContext where, String unused) {
-    return Behaviors.receiveMessage(
-        message -> {
-          if (message instanceof GetPrepared request) {
-            request.replyTo().tell(prepared);
-          } else {
-            Put put = message instanceof Nested nested ? nested.put() : (Put) message;
-            put.replyTo()
-                .tell(
-                    where.rank() % 2 == 0
-                        ? StatusReply.success(put.id() + where.rank())
-                        : StatusReply.error("full"));
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      if (message instanceof GetPrepared request) {
+        request.replyTo().tell(prepared);
+      } else {
+        Put put = message instanceof Nested nested ? nested.put() : (Put) message;
+        put.replyTo()
+            .tell(
+                where.rank() % 2 == 0
+                    ? StatusReply.success(put.id() + where.rank())
+                    : StatusReply.error("full"));
+      }
+      return Behaviors.same();
+    });
   }
 
   @BeforeAll
@@ -135,11 +134,10 @@ class StatusRepliesTest {
             large,
             new CompletionException(new IOException("of a future")),
             "of a future")
-        .forEach(
-            (error, message) ->
-                assertThat(causes(() -> values(StatusReply.error(error))))
-                    .hasSize(4)
-                    .containsOnly(new ErrorReply(message, Optional.of("java.io.IOException"))));
+        .forEach((error, message) ->
+            assertThat(causes(() -> values(StatusReply.error(error))))
+                .hasSize(4)
+                .containsOnly(new ErrorReply(message, Optional.of("java.io.IOException"))));
   }
 
   @Test

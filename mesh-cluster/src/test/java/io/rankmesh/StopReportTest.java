@@ -59,7 +59,8 @@ class StopReportTest {
               proc train[3] was killed by signal 9
                 so train[3].a[0] cannot reply
               train[5]: did not reply within 10000 ms
-              train[6].a[0]: was interrupted after 5000 ms but is still running""");
+              train[6].a[0]: was interrupted after 5000 ms but is still running\
+            """);
     assertThat(report.isComplete()).isFalse();
   }
 

@@ -55,11 +55,10 @@ class StopWithCreatorTest {
       lost.terminate(); // sends nothing
       Nodes.leave(first);
 
-      Waiting.untilAsserted(
-          () ->
-              assertThat(get(Mesh.get(host).snapshot(SnapshotFilter.all())).worlds())
-                  .extracting(world -> world.world().name())
-                  .containsExactly("running"));
+      Waiting.untilAsserted(() ->
+          assertThat(get(Mesh.get(host).snapshot(SnapshotFilter.all())).worlds())
+              .extracting(world -> world.world().name())
+              .containsExactly("running"));
     }
   }
 

@@ -42,22 +42,21 @@ final class Store {
 
   static Behavior<Message> create(SpawnContext where, String gate) {
     List<Integer> numbers = new ArrayList<>();
-    return Behaviors.receiveMessage(
-        message -> {
-          if (message instanceof Chunk chunk) {
-            numbers.add(chunk.number());
-          } else if (message instanceof Put put) {
-            numbers.add(put.chunk().number());
-            put.replyTo().tell(put.chunk().number());
-          } else if (message instanceof Numbers ask) {
-            ask.replyTo().tell(new Stored(List.copyOf(numbers)));
-          } else if (message instanceof Hold) {
-            Waiting.await(gate(gate));
+    return Behaviors.receiveMessage(message -> {
+      if (message instanceof Chunk chunk) {
+        numbers.add(chunk.number());
+      } else if (message instanceof Put put) {
+        numbers.add(put.chunk().number());
+        put.replyTo().tell(put.chunk().number());
+      } else if (message instanceof Numbers ask) {
+        ask.replyTo().tell(new Stored(List.copyOf(numbers)));
+      } else if (message instanceof Hold) {
+        Waiting.await(gate(gate));
 
-          } else if (message instanceof Quit) {
-            return Behaviors.stopped();
-          }
-          return Behaviors.same();
-        });
+      } else if (message instanceof Quit) {
+        return Behaviors.stopped();
+      }
+      return Behaviors.same();
+    });
   }
 }

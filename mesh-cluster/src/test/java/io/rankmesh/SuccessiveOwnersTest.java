@@ -97,10 +97,9 @@ class SuccessiveOwnersTest {
                 encodedParams(),
                 Optional.of(Duration.ofMillis(50))));
     ActorMesh<Command> orphans = world.actors("echo", Command.class);
-    Waiting.untilAsserted(
-        () ->
-            assertThat(get(orphans.status()).statuses().values())
-                .allMatch(Status.Stopped.class::isInstance));
+    Waiting.untilAsserted(() ->
+        assertThat(get(orphans.status()).statuses().values())
+            .allMatch(Status.Stopped.class::isInstance));
     CompletableFuture<Undeliverable> returned = new CompletableFuture<>();
     orphans.withReturnHandler(returned::complete).at(0).cast(new Echo.Remember("late"));
 

@@ -215,17 +215,14 @@ public class TwoVersionsTest {
   record DescribeParams(ActorRef<Object> replyTo) implements Request {}
 
   private static Behavior<Request> reader(SpawnContext where, Object params) {
-    return Behaviors.receive(
-        (context, request) -> {
-          if (request instanceof GetValue wanted) {
-            request.replyTo().tell(samples(context.getSystem(), wanted.change()).value());
-          } else {
-            request
-                .replyTo()
-                .tell((request instanceof DescribeParams ? params : request).toString());
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receive((context, request) -> {
+      if (request instanceof GetValue wanted) {
+        request.replyTo().tell(samples(context.getSystem(), wanted.change()).value());
+      } else {
+        request.replyTo().tell((request instanceof DescribeParams ? params : request).toString());
+      }
+      return Behaviors.same();
+    });
   }
 
   @BeforeAll
@@ -263,11 +260,10 @@ public class TwoVersionsTest {
     String missing = REFUSED + "is not on the class path";
     return Stream.concat(
             CHANGES.stream(), Stream.of(new Change("RenamedClass", "", "", missing, missing)))
-        .flatMap(
-            it ->
-                Stream.of(
-                    new Transfer(it.name(), newer, older, it.oldReads()),
-                    new Transfer(it.name(), older, newer, it.newReads())));
+        .flatMap(it ->
+            Stream.of(
+                new Transfer(it.name(), newer, older, it.oldReads()),
+                new Transfer(it.name(), older, newer, it.newReads())));
   }
 
   @ParameterizedTest

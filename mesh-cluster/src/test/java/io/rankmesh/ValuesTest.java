@@ -58,21 +58,20 @@ class ValuesTest {
   record Point(long x) implements MeshSerializable {}
 
   private static Behavior<Command> holder(SpawnContext spawn, double[] params) {
-    return Behaviors.receiveMessage(
-        command -> {
-          if (command instanceof Return request) {
-            request.replyTo().tell(request.value());
-          } else if (command instanceof HashParams request) {
-            request.replyTo().tell(Arrays.hashCode(params));
-          } else if (command instanceof Allocate request) {
-            request.replyTo().tell(new byte[request.bytes()]);
-          } else if (command instanceof Send request) {
-            request.replyTo().tell(send(spawn, request.bytes()));
-          } else {
-            throw new IllegalStateException("crashes as requested");
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(command -> {
+      if (command instanceof Return request) {
+        request.replyTo().tell(request.value());
+      } else if (command instanceof HashParams request) {
+        request.replyTo().tell(Arrays.hashCode(params));
+      } else if (command instanceof Allocate request) {
+        request.replyTo().tell(new byte[request.bytes()]);
+      } else if (command instanceof Send request) {
+        request.replyTo().tell(send(spawn, request.bytes()));
+      } else {
+        throw new IllegalStateException("crashes as requested");
+      }
+      return Behaviors.same();
+    });
   }
 
   private static String send(SpawnContext spawn, int bytes) {

@@ -86,21 +86,20 @@ class WaitingMessagesTest {
   }
 
   private static Behavior<Command> diary(String texts) {
-    return Behaviors.receiveMessage(
-        message -> {
-          HANDLED.add(message);
-          if (message instanceof Read read) {
-            read.replyTo().tell(texts);
-          } else if (message instanceof Write write) {
-            return switch (write.text()) {
-              case "throw" -> throw new IllegalStateException("blotted");
-              case "block" -> new CompletableFuture<Behavior<Command>>().get();
-              case "stop" -> Behaviors.stopped();
-              default -> diary(texts + write.text());
-            };
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      HANDLED.add(message);
+      if (message instanceof Read read) {
+        read.replyTo().tell(texts);
+      } else if (message instanceof Write write) {
+        return switch (write.text()) {
+          case "throw" -> throw new IllegalStateException("blotted");
+          case "block" -> new CompletableFuture<Behavior<Command>>().get();
+          case "stop" -> Behaviors.stopped();
+          default -> diary(texts + write.text());
+        };
+      }
+      return Behaviors.same();
+    });
   }
 
   @BeforeAll

@@ -104,10 +104,9 @@ class WorldTest {
         .isInstanceOf(MeshException.class)
         .hasMessageStartingWith("world dies: proc dies[0] exited with code 1")
         .hasMessageContaining("Unrecognized VM option 'NoSuchOption'");
-    Waiting.untilAsserted(
-        () ->
-            assertThat(OUTPUT.toString(StandardCharsets.UTF_8))
-                .contains("dies[0] | Unrecognized VM option"));
+    Waiting.untilAsserted(() ->
+        assertThat(OUTPUT.toString(StandardCharsets.UTF_8))
+            .contains("dies[0] | Unrecognized VM option"));
     assertThat(get(local.mesh().snapshot(SnapshotFilter.all())).worlds()).isEmpty();
   }
 
@@ -200,10 +199,9 @@ class WorldTest {
   void aQuestionFailsWithTheCallersCode() {
     ActorMesh<Command> mesh = spawn(create("mine", "slot=2"));
     CompletionStage<?> streamed =
-        mesh.ask(Heard.class, Echo.Recall::new).stream(
-            (rank, answer) -> {
-              throw new IllegalStateException("mine");
-            });
+        mesh.ask(Heard.class, Echo.Recall::new).stream((rank, answer) -> {
+          throw new IllegalStateException("mine");
+        });
     assertThatThrownBy(() -> get(streamed)).hasMessageContaining("mine");
     assertThatThrownBy(
             () -> mesh.ask(Heard.class, Echo.Recall::new).withTimeout(Duration.ofDays(10_000)))
@@ -220,11 +218,10 @@ class WorldTest {
             () -> WorldSpec.named("long").withTimeout(Duration.ZERO),
             () -> local.mesh().stop(List.of(new WorldId("long")), tooLong));
     assertThat(requests)
-        .allSatisfy(
-            request ->
-                assertThatThrownBy(request)
-                    .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageStartingWith("a timeout "));
+        .allSatisfy(request ->
+            assertThatThrownBy(request)
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageStartingWith("a timeout "));
   }
 
   @Test
@@ -280,7 +277,8 @@ class WorldTest {
             """
             world over: cannot spawn echo:
               over[0]: the world was stopped
-              over[1]: the world was stopped""");
+              over[1]: the world was stopped\
+            """);
   }
 
   @Test

@@ -75,11 +75,10 @@ class ProtocolsTest {
 
     votes.tell(new Add(2, null)); // throws NullPointerException
     TestProbe<ResourceState> state = kit.createTestProbe();
-    state.awaitAssert(
-        () -> {
-          agent.ref().tell(new GetState(new ResourceName("votes"), state.ref()));
-          return assertInstanceOf(Status.Failed.class, state.receiveMessage().status());
-        });
+    state.awaitAssert(() -> {
+      agent.ref().tell(new GetState(new ResourceName("votes"), state.ref()));
+      return assertInstanceOf(Status.Failed.class, state.receiveMessage().status());
+    });
     agent.timePasses(Duration.ofMillis(100)); // mesh.proc.advanced.report-delay
 
     ReportSupervision report = agent.controlPlane().expectMessageClass(ReportSupervision.class);

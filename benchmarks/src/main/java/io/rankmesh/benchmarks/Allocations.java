@@ -25,11 +25,10 @@ final class Allocations {
   Allocations(ActorSystem<?> system) {
     this.system = system;
     system.systemActorOf(
-        Behaviors.<Count>receiveMessage(
-            count -> {
-              count.replyTo().tell(ofThisJvm());
-              return Behaviors.same();
-            }),
+        Behaviors.<Count>receiveMessage(count -> {
+          count.replyTo().tell(ofThisJvm());
+          return Behaviors.same();
+        }),
         NAME,
         Props.empty());
   }

@@ -138,18 +138,16 @@ public final class AvailabilityNode {
     return Behaviors.withStash(
         10_000,
         stash ->
-            Behaviors.setup(
-                context -> {
-                  context.scheduleOnce(LOAD_TIME, context.getSelf(), new Loaded());
-                  return Behaviors.receiveMessage(
-                      message -> {
-                        if (message instanceof Loaded) {
-                          return stash.unstashAll(serving());
-                        }
-                        stash.stash(message);
-                        return Behaviors.same();
-                      });
-                }));
+            Behaviors.setup(context -> {
+              context.scheduleOnce(LOAD_TIME, context.getSelf(), new Loaded());
+              return Behaviors.receiveMessage(message -> {
+                if (message instanceof Loaded) {
+                  return stash.unstashAll(serving());
+                }
+                stash.stash(message);
+                return Behaviors.same();
+              });
+            }));
   }
 
   private static Behavior<Command> serving() {

@@ -114,19 +114,16 @@ final class Comparison {
     process
         .inputReader()
         .lines()
-        .forEach(
-            line -> {
-              for (Row row : Row.values()) {
-                if (line.contains(row.name())) {
-                  String last = line.substring(line.lastIndexOf(' ') + 1);
-                  column.put(
-                      row,
-                      row == Row.READY
-                          ? (System.nanoTime() - start) / 1e6
-                          : Double.parseDouble(last));
-                }
-              }
-            });
+        .forEach(line -> {
+          for (Row row : Row.values()) {
+            if (line.contains(row.name())) {
+              String last = line.substring(line.lastIndexOf(' ') + 1);
+              column.put(
+                  row,
+                  row == Row.READY ? (System.nanoTime() - start) / 1e6 : Double.parseDouble(last));
+            }
+          }
+        });
     if (process.waitFor() != 0) {
       System.err.println(
           contestant.name() + " has failed or is not installed: " + contestant.command());

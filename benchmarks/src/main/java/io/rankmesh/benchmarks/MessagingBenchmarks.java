@@ -33,19 +33,14 @@ final class MessagingBenchmarks {
   }
 
   private static Duration castAndCount(ActorMesh<Member.Message> members, int casts) {
-    return Results.time(
-        () -> {
-          for (int number = 0; number < casts; number++) {
-            members.cast(new Member.Tick(number));
-          }
-          long ticks =
-              members
-                  .ask(Long.class, Member.Count::new)
-                  .reduce(0L, Long::sum)
-                  .join()
-                  .valueOrThrow();
-          Results.require(ticks == (long) casts * members.size(), "the members have missed casts");
-        });
+    return Results.time(() -> {
+      for (int number = 0; number < casts; number++) {
+        members.cast(new Member.Tick(number));
+      }
+      long ticks =
+          members.ask(Long.class, Member.Count::new).reduce(0L, Long::sum).join().valueOrThrow();
+      Results.require(ticks == (long) casts * members.size(), "the members have missed casts");
+    });
   }
 
   /** Measures worlds with many ranks in shared JVMs. */
@@ -95,11 +90,10 @@ final class MessagingBenchmarks {
 
   private static Duration allToAll(RankContext rank) {
     rank.barrier();
-    return Results.time(
-        () -> {
-          rank.allToAll(Collections.nCopies(rank.size(), rank.index()));
-          rank.barrier();
-        });
+    return Results.time(() -> {
+      rank.allToAll(Collections.nCopies(rank.size(), rank.index()));
+      rank.barrier();
+    });
   }
 
   private static long residentKibibytes() throws IOException {

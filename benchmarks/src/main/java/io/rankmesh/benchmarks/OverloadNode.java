@@ -103,25 +103,23 @@ public final class OverloadNode {
         CompletableFuture.allOf(
             IntStream.range(0, row.shards())
                 .mapToObj(shard -> sharding.entityRefFor(type, String.valueOf(shard)))
-                .map(
-                    entity ->
-                        entity
-                            .<String>ask(to -> new Query(expiresAt, to), TIMEOUT)
-                            .toCompletableFuture())
+                .map(entity ->
+                    entity
+                        .<String>ask(to -> new Query(expiresAt, to), TIMEOUT)
+                        .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new));
   }
 
   private static Behavior<Query> shard() {
-    return Behaviors.receiveMessage(
-        query -> {
-          if (System.currentTimeMillis() < query.expiresAt()) {
-            sleepUntil(
-                System.nanoTime()
-                    + ThreadLocalRandom.current().nextLong(MEAN_NANOS / 2, 3 * MEAN_NANOS / 2));
-            query.replyTo().tell("hits");
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(query -> {
+      if (System.currentTimeMillis() < query.expiresAt()) {
+        sleepUntil(
+            System.nanoTime()
+                + ThreadLocalRandom.current().nextLong(MEAN_NANOS / 2, 3 * MEAN_NANOS / 2));
+        query.replyTo().tell("hits");
+      }
+      return Behaviors.same();
+    });
   }
 
   private static double measure(Call call, double load) {

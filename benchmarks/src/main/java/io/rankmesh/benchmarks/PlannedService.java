@@ -74,15 +74,14 @@ final class PlannedService {
 
   private Duration plan(int expectedStarts) {
     Duration time =
-        Results.time(
-            () -> {
-              worlds.deadlineExpired(new Deadline.Planning(WorldId.SYSTEM), NOW);
-              for (Effect effect : worlds.takeEffects(NOW)) {
-                if (effect instanceof Effect.SpawnProcs spawn) {
-                  spawned.add(spawn);
-                }
-              }
-            });
+        Results.time(() -> {
+          worlds.deadlineExpired(new Deadline.Planning(WorldId.SYSTEM), NOW);
+          for (Effect effect : worlds.takeEffects(NOW)) {
+            if (effect instanceof Effect.SpawnProcs spawn) {
+              spawned.add(spawn);
+            }
+          }
+        });
     int starts = spawned.stream().mapToInt(spawn -> spawn.procs().ranks().size()).sum();
     require(starts == expectedStarts, starts + " ranks start instead of " + expectedStarts);
     return time;

@@ -41,22 +41,22 @@ public final class RequestsNode {
 
   static String settings(String port, String seedPort, String nodes) {
     return """
-      akka.loglevel = ERROR
-      akka.actor.provider = cluster
-      akka.actor.serialization-bindings."io.rankmesh.benchmarks.RequestsNode$Cbor" = jackson-cbor
-      akka.remote.artery.canonical { hostname = "127.0.0.1", port = %s }
-      # Sharding gains from Artery's compression, which would otherwise begin after a minute.
-      akka.remote.artery.advanced.compression {
-        actor-refs.advertisement-interval = 10s
-        manifests.advertisement-interval = 10s
-      }
-      akka.cluster {
-        seed-nodes = ["akka://app@127.0.0.1:%s"]
-        min-nr-of-members = %s
-        roles = [mesh-system, mesh-host]
-        downing-provider-class = "akka.cluster.sbr.SplitBrainResolverProvider"
-      }
-      """
+    akka.loglevel = ERROR
+    akka.actor.provider = cluster
+    akka.actor.serialization-bindings."io.rankmesh.benchmarks.RequestsNode$Cbor" = jackson-cbor
+    akka.remote.artery.canonical { hostname = "127.0.0.1", port = %s }
+    # Sharding gains from Artery's compression, which would otherwise begin after a minute.
+    akka.remote.artery.advanced.compression {
+      actor-refs.advertisement-interval = 10s
+      manifests.advertisement-interval = 10s
+    }
+    akka.cluster {
+      seed-nodes = ["akka://app@127.0.0.1:%s"]
+      min-nr-of-members = %s
+      roles = [mesh-system, mesh-host]
+      downing-provider-class = "akka.cluster.sbr.SplitBrainResolverProvider"
+    }
+    """
         .formatted(port, seedPort, nodes);
   }
 
@@ -109,11 +109,10 @@ public final class RequestsNode {
   /** Takes this node's port, the seed's port, the number of nodes and the most rounds. */
   public static void main(String[] args) {
     Thread.currentThread()
-        .setUncaughtExceptionHandler(
-            (thread, error) -> {
-              error.printStackTrace();
-              Runtime.getRuntime().halt(1);
-            });
+        .setUncaughtExceptionHandler((thread, error) -> {
+          error.printStackTrace();
+          Runtime.getRuntime().halt(1);
+        });
     Config config = ConfigFactory.parseString(settings(args[0], args[1], args[2]));
     ActorSystem<Void> system =
         ActorSystem.create(Behaviors.empty(), "app", ConfigFactory.load(config));
@@ -128,11 +127,10 @@ public final class RequestsNode {
   }
 
   private static Behavior<Get> echo() {
-    return Behaviors.receiveMessage(
-        get -> {
-          get.replyTo().tell(new Got(get.id(), get.text()));
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(get -> {
+      get.replyTo().tell(new Got(get.id(), get.text()));
+      return Behaviors.same();
+    });
   }
 
   private static List<Row> declare(ActorSystem<?> system, int parts) {
@@ -200,11 +198,10 @@ public final class RequestsNode {
     while (System.nanoTime() - start < TURN_NANOS) {
       room.acquireUninterruptibly();
       call.apply(count++)
-          .whenComplete(
-              (reply, error) -> {
-                failure.compareAndSet(null, error);
-                room.release();
-              });
+          .whenComplete((reply, error) -> {
+            failure.compareAndSet(null, error);
+            room.release();
+          });
     }
     room.acquireUninterruptibly(inFlight);
     double seconds = (System.nanoTime() - start) / 1e9;
@@ -231,12 +228,11 @@ public final class RequestsNode {
         LockSupport.parkNanos(due - System.nanoTime());
       }
       call.apply(id)
-          .whenComplete(
-              (reply, error) -> {
-                latencies[id] = System.nanoTime() - due;
-                failure.compareAndSet(null, error);
-                ended.release();
-              });
+          .whenComplete((reply, error) -> {
+            latencies[id] = System.nanoTime() - due;
+            failure.compareAndSet(null, error);
+            ended.release();
+          });
     }
     ended.acquireUninterruptibly(latencies.length);
     Results.require(failure.get() == null, "an ask has failed: " + failure.get());

@@ -137,9 +137,8 @@ final class ChaosRun {
 
   private boolean isReported() {
     return facts().stream()
-        .anyMatch(
-            entry ->
-                entry.fact() instanceof Fact.Reached reached
-                    && reached.milestone() == Milestone.REPORTED);
+        .anyMatch(entry ->
+            entry.fact() instanceof Fact.Reached reached
+                && reached.milestone() == Milestone.REPORTED);
   }
 }

@@ -99,9 +99,8 @@ class AkkaInternalsTest {
             .map(use -> use.getDescription()),
         type.getAccessesFromSelf().stream()
             .filter(use -> !isUidOfSystem(use.getTarget()))
-            .filter(
-                use ->
-                    use.getTarget().resolveMember().filter(AkkaVisibility::isInternal).isPresent())
+            .filter(use ->
+                use.getTarget().resolveMember().filter(AkkaVisibility::isInternal).isPresent())
             .map(use -> use.getDescription()));
   }
 }

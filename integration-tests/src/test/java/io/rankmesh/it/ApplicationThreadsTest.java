@@ -95,14 +95,13 @@ class ApplicationThreadsTest {
           String.class,
           (spawn, params) -> {
             FIRST_MEMBER.complete(spawn);
-            return Behaviors.receiveMessage(
-                ping -> {
-                  if (ping.isFatal()) {
-                    throw new IllegalStateException("as requested");
-                  }
-                  ping.replyTo().tell("pong");
-                  return Behaviors.same();
-                });
+            return Behaviors.receiveMessage(ping -> {
+              if (ping.isFatal()) {
+                throw new IllegalStateException("as requested");
+              }
+              ping.replyTo().tell("pong");
+              return Behaviors.same();
+            });
           });
 
   private final Semaphore blocked = new Semaphore(0);
@@ -149,10 +148,8 @@ class ApplicationThreadsTest {
                 .toList();
     List<Executable> all =
         PublicMethods.ALL.stream()
-            .filter(
-                code ->
-                    Stream.of(code.getParameterTypes())
-                        .anyMatch(ApplicationThreadsTest::isCallback))
+            .filter(code ->
+                Stream.of(code.getParameterTypes()).anyMatch(ApplicationThreadsTest::isCallback))
             .toList();
 
     assertThat(EXEMPT.keySet())

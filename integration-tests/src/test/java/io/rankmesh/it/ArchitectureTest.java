@@ -332,10 +332,9 @@ class ArchitectureTest {
         MAIN.that(alwaysTrue()).stream()
             .filter(type -> type.isRecord() && type.isAssignableTo(MeshSerializable.class))
             .flatMap(type -> type.getFields().stream())
-            .filter(
-                field ->
-                    field.getAllInvolvedRawTypes().stream()
-                        .anyMatch(t -> t.isEquivalentTo(Object.class)))
+            .filter(field ->
+                field.getAllInvolvedRawTypes().stream()
+                    .anyMatch(t -> t.isEquivalentTo(Object.class)))
             .map(field -> field.getFullName())
             .toList();
     assertThat(untyped).isEmpty();
@@ -388,14 +387,13 @@ class ArchitectureTest {
     assertThat(
             MAIN.that(not(resideInAnyPackage(packages("examples..", "benchmarks..")))).stream()
                 .flatMap(type -> type.getCodeUnits().stream())
-                .filter(
-                    code ->
-                        code.getMethodCallsFromSelf().stream()
-                                .filter(ArchitectureTest::returnsForeignStage)
-                                .count()
-                            > code.getMethodCallsFromSelf().stream()
-                                .filter(call -> call.getName().equals("fromAkka"))
-                                .count())
+                .filter(code ->
+                    code.getMethodCallsFromSelf().stream()
+                            .filter(ArchitectureTest::returnsForeignStage)
+                            .count()
+                        > code.getMethodCallsFromSelf().stream()
+                            .filter(call -> call.getName().equals("fromAkka"))
+                            .count())
                 .map(code -> code.getFullName()))
         .as("methods that lack a call of Background.fromAkka")
         .isEmpty();

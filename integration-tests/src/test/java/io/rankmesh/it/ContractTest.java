@@ -52,9 +52,8 @@ class ContractTest {
   void eachLinkToATestNamesAMethodOfTheLinkedFile() throws IOException {
     assertThat(LINK_TO_TEST.matcher(Files.readString(PAGE)).results())
         .isNotEmpty()
-        .allSatisfy(
-            link ->
-                assertThat(methods(PAGE.resolveSibling(link.group(2)))).contains(link.group(1)));
+        .allSatisfy(link ->
+            assertThat(methods(PAGE.resolveSibling(link.group(2)))).contains(link.group(1)));
   }
 
   /** Returns the void methods of a file, as the text of a link names them. */

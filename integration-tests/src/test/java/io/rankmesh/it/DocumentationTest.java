@@ -51,11 +51,8 @@ class DocumentationTest {
 
     assertThat(SETTING_WITH_DEFAULT.matcher(page).results())
         .isNotEmpty()
-        .allSatisfy(
-            row ->
-                assertThat(DEFAULTS.getString(row.group(1)))
-                    .as(row.group(1))
-                    .isEqualTo(row.group(2)));
+        .allSatisfy(row ->
+            assertThat(DEFAULTS.getString(row.group(1))).as(row.group(1)).isEqualTo(row.group(2)));
   }
 
   /** Returns the references in the files that do not resolve, each with its file. */
@@ -63,11 +60,10 @@ class DocumentationTest {
       List<Path> files, Pattern reference, BiPredicate<Path, String> resolves) {
     assertThat(files).anyMatch(file -> reference.matcher(read(file)).find());
     return files.stream()
-        .flatMap(
-            file ->
-                matches(reference, read(file))
-                    .filter(target -> !resolves.test(file, target))
-                    .map(target -> CHECKOUT.relativize(file) + ": " + target))
+        .flatMap(file ->
+            matches(reference, read(file))
+                .filter(target -> !resolves.test(file, target))
+                .map(target -> CHECKOUT.relativize(file) + ": " + target))
         .toList();
   }
 

@@ -90,10 +90,9 @@ class DroppedFailuresTest {
   private static boolean ignoresSecond(LambdaExpressionTree callback) {
     return callback.getParameters().size() == 2
         && nodesOf(callback.getBody()).stream()
-            .noneMatch(
-                node ->
-                    node instanceof IdentifierTree used
-                        && used.getName().equals(callback.getParameters().get(1).getName()));
+            .noneMatch(node ->
+                node instanceof IdentifierTree used
+                    && used.getName().equals(callback.getParameters().get(1).getName()));
   }
 
   private static List<Tree> nodesOf(Tree root) {

@@ -73,11 +73,10 @@ class PackageExamplesTest {
           Greet.class,
           Params.class,
           (spawn, params) ->
-              Behaviors.receiveMessage(
-                  greet -> {
-                    greet.replyTo().tell(params.salutation() + " from rank " + spawn.rank());
-                    return Behaviors.same();
-                  }));
+              Behaviors.receiveMessage(greet -> {
+                greet.replyTo().tell(params.salutation() + " from rank " + spawn.rank());
+                return Behaviors.same();
+              }));
 
   @AfterAll
   static void stopKit() {
@@ -107,9 +106,8 @@ class PackageExamplesTest {
                 .filter(Files::isRegularFile)
                 .map(Path::getParent)
                 .distinct()
-                .filter(
-                    directory ->
-                        !NOT_API.contains(root.relativize(directory).getName(0).toString()))
+                .filter(directory ->
+                    !NOT_API.contains(root.relativize(directory).getName(0).toString()))
                 .forEach(packages::add);
           }
         }
@@ -209,11 +207,10 @@ class PackageExamplesTest {
   void oneReplicaOfEachShardReplies() {
     Function<SpawnContext, Behavior<Greet>> behavior =
         spawn ->
-            Behaviors.receiveMessage(
-                greet -> {
-                  greet.replyTo().tell("Hi");
-                  return Behaviors.same();
-                });
+            Behaviors.receiveMessage(greet -> {
+              greet.replyTo().tell("Hi");
+              return Behaviors.same();
+            });
     ServiceSpec<Greet> spec =
         ServiceSpec.of("greeter", "shard=2,replica=2", Greet.class, behavior)
             .withReplicas("replica")

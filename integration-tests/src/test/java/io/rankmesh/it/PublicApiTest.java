@@ -44,10 +44,9 @@ class PublicApiTest {
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .withImportOption(location -> !location.contains("-tests.jar"))
-          .withImportOption(
-              location ->
-                  Stream.of("internal", "cli", "examples", "benchmarks")
-                      .noneMatch(name -> location.contains("/io/rankmesh/" + name + "/")))
+          .withImportOption(location ->
+              Stream.of("internal", "cli", "examples", "benchmarks")
+                  .noneMatch(name -> location.contains("/io/rankmesh/" + name + "/")))
           .importPackages("io.rankmesh");
 
   @Test
@@ -126,10 +125,9 @@ class PublicApiTest {
 
   private static Stream<JavaMember> members(JavaClass type) {
     return type.getMembers().stream()
-        .filter(
-            member ->
-                member.getModifiers().contains(JavaModifier.PUBLIC)
-                    || member.getModifiers().contains(JavaModifier.PROTECTED))
+        .filter(member ->
+            member.getModifiers().contains(JavaModifier.PUBLIC)
+                || member.getModifiers().contains(JavaModifier.PROTECTED))
         .filter(member -> !member.getModifiers().contains(JavaModifier.SYNTHETIC))
         .filter(member -> !member.isAnnotatedWith(InternalApi.class));
   }

@@ -50,10 +50,9 @@ final class PublicMethods {
               name ->
                   !name.matches(
                       "io.rankmesh.(internal|protocol|agent|system|cli|examples|it|chaos)[.].*"))
-          .<Executable>flatMap(
-              type ->
-                  Stream.concat(
-                      Stream.of(type.getDeclaredMethods()), Stream.of(type.getConstructors())))
+          .<Executable>flatMap(type ->
+              Stream.concat(
+                  Stream.of(type.getDeclaredMethods()), Stream.of(type.getConstructors())))
           .filter(code -> Modifier.isPublic(code.getModifiers()) && !code.isSynthetic())
           .sorted(comparing(Executable::toString))
           .toList();
@@ -129,12 +128,11 @@ final class PublicMethods {
   static Stream<Method> withFutures() {
     List<String> last = List.of("stop", "moveTo", "move", "restart", "shutdown");
     return ALL.stream()
-        .filter(
-            code ->
-                code.getAnnotatedReturnType()
-                    .getType()
-                    .getTypeName()
-                    .matches(".*(CompletableFuture|CompletionStage).*"))
+        .filter(code ->
+            code.getAnnotatedReturnType()
+                .getType()
+                .getTypeName()
+                .matches(".*(CompletableFuture|CompletionStage).*"))
         .filter(code -> code.getDeclaringClass() != AsyncCommunicator.class)
         .sorted(comparing(code -> last.indexOf(code.getName())))
         .map(Method.class::cast);

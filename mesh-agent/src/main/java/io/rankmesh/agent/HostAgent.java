@@ -218,19 +218,15 @@ public final class HostAgent {
     // stopping handles no messages, and never terminates if an actor is blocked.
     AwakeClock.completeOnTimeout(isHandled, false, actorStopTimeout);
     stops.whenShutDown().thenRun(() -> isHandled.complete(true));
-    return isHandled.thenCompose(
-        handled ->
-            handled
-                ? stops
-                    .whenShutDown()
-                    .thenCompose(exited -> output.whenRead())
-                    .thenCompose(
-                        read ->
-                            Background.completeOnTimeout(
-                                children.services().whenClosed(),
-                                Done.getInstance(),
-                                actorStopTimeout))
-                : CompletableFuture.completedFuture(Done.getInstance()));
+    return isHandled.thenCompose(handled ->
+        handled
+            ? stops
+                .whenShutDown()
+                .thenCompose(exited -> output.whenRead())
+                .thenCompose(read ->
+                    Background.completeOnTimeout(
+                        children.services().whenClosed(), Done.getInstance(), actorStopTimeout))
+            : CompletableFuture.completedFuture(Done.getInstance()));
   }
 
   /**
@@ -240,18 +236,14 @@ public final class HostAgent {
    */
   @InternalApi
   public static Behavior<HostMessage> create(HostSetup setup) {
-    return Behaviors.setup(
-        outer -> {
-          Behavior<HostAgentCommand> agent =
-              Behaviors.setup(
-                  context ->
-                      Timers.withTimers(
-                          timers ->
-                              new HostAgent(context, outer.getSelf(), timers, setup)
-                                  .running(timers)));
-          return Behaviors.transformMessages(
-              HostMessage.class, agent, cases -> cases.matchAny(Received::new));
-        });
+    return Behaviors.setup(outer -> {
+      Behavior<HostAgentCommand> agent =
+          Behaviors.setup(context ->
+              Timers.withTimers(timers ->
+                  new HostAgent(context, outer.getSelf(), timers, setup).running(timers)));
+      return Behaviors.transformMessages(
+          HostMessage.class, agent, cases -> cases.matchAny(Received::new));
+    });
   }
 
   /**

@@ -182,17 +182,9 @@ public final class ProcAgent {
     Handover handover = new Handover(context, timers, setup, actors, messaging);
     ServiceTelemetry telemetry = ServiceTelemetry.get(context.getSystem());
     member =
-        service.map(
-            declared ->
-                new ServiceMember<>(
-                    declared,
-                    context.getSelf(),
-                    timers,
-                    setup,
-                    ledger,
-                    actors,
-                    messaging,
-                    telemetry));
+        service.map(declared ->
+            new ServiceMember<>(
+                declared, context.getSelf(), timers, setup, ledger, actors, messaging, telemetry));
     stop =
         new ProcStop(
             context,
@@ -230,19 +222,15 @@ public final class ProcAgent {
   @InternalApi
   public static Behavior<ProcMessage> create(
       ProcSetup setup, Epoch known, BooleanSupplier mayRun, Optional<MemberSetup<?>> service) {
-    return Behaviors.setup(
-        outer -> {
-          ActorRef<ProcMessage> self = outer.getSelf();
-          Behavior<ProcAgentCommand> agent =
-              Behaviors.setup(
-                  context ->
-                      Timers.withTimers(
-                          timers ->
-                              new ProcAgent(context, timers, self, setup, known, mayRun, service)
-                                  .start()));
-          return Behaviors.transformMessages(
-              ProcMessage.class, agent, cases -> cases.matchAny(ProcAgentCommand.Received::new));
-        });
+    return Behaviors.setup(outer -> {
+      ActorRef<ProcMessage> self = outer.getSelf();
+      Behavior<ProcAgentCommand> agent =
+          Behaviors.setup(context ->
+              Timers.withTimers(timers ->
+                  new ProcAgent(context, timers, self, setup, known, mayRun, service).start()));
+      return Behaviors.transformMessages(
+          ProcMessage.class, agent, cases -> cases.matchAny(ProcAgentCommand.Received::new));
+    });
   }
 
   /**

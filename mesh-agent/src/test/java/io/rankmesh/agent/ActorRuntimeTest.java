@@ -95,11 +95,10 @@ class ActorRuntimeTest {
             Worker.Params.class,
             (spawn, params) -> {
               future.complete(spawn.runtime());
-              return Behaviors.receiveMessage(
-                  code -> {
-                    code.run();
-                    return Behaviors.same();
-                  });
+              return Behaviors.receiveMessage(code -> {
+                code.run();
+                return Behaviors.same();
+              });
             });
     proc = new TestProc(kit, type);
     proc.fixture.spawnActor(TRAINER.name(), type, new Worker.Params("hello"));
@@ -301,17 +300,15 @@ class ActorRuntimeTest {
     PeerProgress waiting =
         new PeerProgress(
             Map.of(), List.of(new PeerWait.Message("receive", 5, age)), Optional.of(age));
-    runtime.reportProgress(
-        () -> {
-          throw new IllegalStateException("a defect");
-        });
+    runtime.reportProgress(() -> {
+      throw new IllegalStateException("a defect");
+    });
     Runnable withdraw = runtime.reportProgress(() -> waiting);
 
-    Waiting.untilAsserted(
-        () ->
-            assertThat(actors())
-                .extracting(Activity.Actor::state)
-                .containsExactly(Activity.State.WAITING));
+    Waiting.untilAsserted(() ->
+        assertThat(actors())
+            .extracting(Activity.Actor::state)
+            .containsExactly(Activity.State.WAITING));
     assertThat(stacks().progress()).containsExactly(new ActorProgress(TRAINER, waiting));
     assertThat(loggedWarnings.get(0))
         .asString()

@@ -53,10 +53,9 @@ class FailingActorsTest {
                 context -> {
                   ActorRef<Worker.Order> child =
                       context.spawn(
-                          Behaviors.setup(
-                              inner -> {
-                                throw FAILURE;
-                              }),
+                          Behaviors.setup(inner -> {
+                            throw FAILURE;
+                          }),
                           "child");
                   context.watch(child);
                   return Behaviors.empty();

@@ -200,12 +200,11 @@ class IntrospectionTest {
     CountDownLatch spawned = new CountDownLatch(1);
     CountDownLatch released = new CountDownLatch(1);
     spawnParent("sieve")
-        .tell(
-            context -> {
-              context.spawn(Behaviors.empty(), "three");
-              spawned.countDown();
-              Waiting.await(released);
-            });
+        .tell(context -> {
+          context.spawn(Behaviors.empty(), "three");
+          spawned.countDown();
+          Waiting.await(released);
+        });
     Waiting.await(spawned);
 
     ActorInfo blocked = info("sieve");
@@ -274,21 +273,19 @@ class IntrospectionTest {
 
   private ActorRef<Task> spawnParent(String name) {
     Behavior<Task> behavior =
-        Behaviors.receive(
-            (context, task) -> {
-              task.run(context);
-              return Behaviors.same();
-            });
+        Behaviors.receive((context, task) -> {
+          task.run(context);
+          return Behaviors.same();
+        });
     return Waiting.get(proc.local().spawn(name, Task.class, behavior));
   }
 
   private static void spawnChildren(ActorRef<Task> parent, List<String> names) {
     CountDownLatch spawned = new CountDownLatch(1);
-    parent.tell(
-        context -> {
-          names.forEach(name -> context.spawn(Behaviors.empty(), name));
-          spawned.countDown();
-        });
+    parent.tell(context -> {
+      names.forEach(name -> context.spawn(Behaviors.empty(), name));
+      spawned.countDown();
+    });
     Waiting.await(spawned);
   }
 

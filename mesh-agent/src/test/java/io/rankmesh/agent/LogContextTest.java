@@ -73,18 +73,16 @@ class LogContextTest {
   void logEventsHaveTheNameOfTheActor() {
     TestProbe<String> handled = kit.createTestProbe(String.class);
     Behavior<String> logging =
-        Behaviors.setup(
-            context -> {
-              context.setLoggerName(OWN.getName());
-              OWN.info("starts");
-              return Behaviors.receiveMessage(
-                  text -> {
-                    context.getLog().info("by the context: {}", text);
-                    OWN.info("by its own logger: {}", text);
-                    handled.getRef().tell(text);
-                    return Behaviors.same();
-                  });
-            });
+        Behaviors.setup(context -> {
+          context.setLoggerName(OWN.getName());
+          OWN.info("starts");
+          return Behaviors.receiveMessage(text -> {
+            context.getLog().info("by the context: {}", text);
+            OWN.info("by its own logger: {}", text);
+            handled.getRef().tell(text);
+            return Behaviors.same();
+          });
+        });
     var actor = proc.local().spawn("trainer", String.class, logging).toCompletableFuture().join();
 
     actor.tell("a");

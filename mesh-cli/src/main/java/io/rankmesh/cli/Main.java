@@ -150,14 +150,13 @@ public final class Main extends RootCommand {
   static int run(String... args) {
     CommandLine line = args.length == 0 ? line() : lineFor(args[0]);
     line.setParameterExceptionHandler((invalid, arguments) -> explain(invalid));
-    line.setExecutionExceptionHandler(
-        (failure, command, parsed) -> {
-          String reason = Throwables.message(failure);
-          String name = command.getCommandSpec().qualifiedName();
-          // The reason may contain text from a rank, so replace its control characters.
-          command.getErr().println(name + ": " + Words.printable(reason));
-          return ExitCode.SOFTWARE;
-        });
+    line.setExecutionExceptionHandler((failure, command, parsed) -> {
+      String reason = Throwables.message(failure);
+      String name = command.getCommandSpec().qualifiedName();
+      // The reason may contain text from a rank, so replace its control characters.
+      command.getErr().println(name + ": " + Words.printable(reason));
+      return ExitCode.SOFTWARE;
+    });
     if (args.length == 0) {
       line.usage(line.getErr());
       return ExitCode.USAGE;

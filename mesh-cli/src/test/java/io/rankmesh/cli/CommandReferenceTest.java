@@ -41,7 +41,8 @@ class CommandReferenceTest {
       %s
       ## Common options
 
-      %s""";
+      %s\
+      """;
 
   private final CommandLine mesh = Main.line().setUsageHelpWidth(110);
 

@@ -57,17 +57,15 @@ class SuggestedCommandsTest {
     CommandLine mesh = Main.line();
     assertThat(inShell(lines))
         .hasSize(11)
-        .allSatisfy(
-            words -> {
-              ParseResult parsed = mesh.parseArgs(words);
-              while (parsed.hasSubcommand()) {
-                parsed = parsed.subcommand();
-              }
-              assertThat(parsed.matchedOptionValue("--seed", List.<String>of()))
-                  .containsExactly(seed);
-              assertThat(parsed.matchedOptionValue("--tls", Optional.<Path>empty()))
-                  .contains(Path.of(keys));
-            });
+        .allSatisfy(words -> {
+          ParseResult parsed = mesh.parseArgs(words);
+          while (parsed.hasSubcommand()) {
+            parsed = parsed.subcommand();
+          }
+          assertThat(parsed.matchedOptionValue("--seed", List.<String>of())).containsExactly(seed);
+          assertThat(parsed.matchedOptionValue("--tls", Optional.<Path>empty()))
+              .contains(Path.of(keys));
+        });
   }
 
   /** Like zsh, this bash rejects a pattern that matches no file. */

@@ -71,15 +71,14 @@ class ChainedRanksTest {
   void namesTheEndOfAChain(Way way) {
     WorldId world = new WorldId(chain(way));
 
-    Waiting.untilAsserted(
-        () -> {
-          WorldStacks stacks = stacks(world);
-          RankActivity first = stacks.activities().get(0);
-          assertThat(first.ranks()).isEqualTo(RankSet.range(3, 4));
-          assertThat(((Activity.Actor) first.activity()).pendingAsk()).contains("Fetch");
-          assertThat(((Activity.Actor) first.activity()).state()).isEqualTo(Activity.State.IDLE);
-          assertThat(ActorWaits.of(stacks).deadlock()).isEmpty();
-        });
+    Waiting.untilAsserted(() -> {
+      WorldStacks stacks = stacks(world);
+      RankActivity first = stacks.activities().get(0);
+      assertThat(first.ranks()).isEqualTo(RankSet.range(3, 4));
+      assertThat(((Activity.Actor) first.activity()).pendingAsk()).contains("Fetch");
+      assertThat(((Activity.Actor) first.activity()).state()).isEqualTo(Activity.State.IDLE);
+      assertThat(ActorWaits.of(stacks).deadlock()).isEmpty();
+    });
   }
 
   @Test
@@ -87,13 +86,12 @@ class ChainedRanksTest {
   void namesADeadlock() {
     WorldId world = new WorldId("cycle");
 
-    Waiting.untilAsserted(
-        () -> {
-          WorldStacks stacks = stacks(world);
-          assertThat(ActorWaits.of(stacks).deadlock())
-              .containsExactlyInAnyOrder(
-                  world.proc(1).actor("worker", 0), world.proc(5).actor("worker", 0));
-          assertThat(stacks.activities().get(0).ranks().stream().boxed()).isSubsetOf(1, 5);
-        });
+    Waiting.untilAsserted(() -> {
+      WorldStacks stacks = stacks(world);
+      assertThat(ActorWaits.of(stacks).deadlock())
+          .containsExactlyInAnyOrder(
+              world.proc(1).actor("worker", 0), world.proc(5).actor("worker", 0));
+      assertThat(stacks.activities().get(0).ranks().stream().boxed()).isSubsetOf(1, 5);
+    });
   }
 }

@@ -138,31 +138,29 @@ class HangingRanksTest {
   void namesTheActorThatForgotALock() {
     ask(spec(Way.FORGOTTEN_LOCK), Way.FORGOTTEN_LOCK, "");
 
-    Waiting.untilAsserted(
-        () ->
-            assertThat(stacks(spec(Way.FORGOTTEN_LOCK)).activities())
-                .map(RankActivity::activity)
-                .filteredOn(Activity.Actor.class::isInstance)
-                .flatMap(actor -> ((Activity.Actor) actor).waitsFor().stream().toList())
-                .singleElement()
-                .asString()
-                .endsWith("not released by forgotten_lock[5].worker"));
+    Waiting.untilAsserted(() ->
+        assertThat(stacks(spec(Way.FORGOTTEN_LOCK)).activities())
+            .map(RankActivity::activity)
+            .filteredOn(Activity.Actor.class::isInstance)
+            .flatMap(actor -> ((Activity.Actor) actor).waitsFor().stream().toList())
+            .singleElement()
+            .asString()
+            .endsWith("not released by forgotten_lock[5].worker"));
   }
 
   @Test
   @DisplayName("an idle rank that keeps the permit of a semaphore comes first")
   void namesTheRankThatKeepsAPermit() {
-    Waiting.untilAsserted(
-        () ->
-            assertThat(stacks(spec(Way.FORGOTTEN_PERMIT)).activities())
-                .filteredOn(one -> one.activity() instanceof Activity.Actor)
-                .satisfiesExactly(
-                    first -> {
-                      assertThat(first.ranks()).isEqualTo(CULPRIT_ONLY);
-                      assertThat(actor(first).state()).isEqualTo(State.IDLE);
-                      assertThat(actor(first).message()).isEqualTo("Step");
-                    },
-                    others -> assertThat(actor(others).state()).isEqualTo(State.WAITING)));
+    Waiting.untilAsserted(() ->
+        assertThat(stacks(spec(Way.FORGOTTEN_PERMIT)).activities())
+            .filteredOn(one -> one.activity() instanceof Activity.Actor)
+            .satisfiesExactly(
+                first -> {
+                  assertThat(first.ranks()).isEqualTo(CULPRIT_ONLY);
+                  assertThat(actor(first).state()).isEqualTo(State.IDLE);
+                  assertThat(actor(first).message()).isEqualTo("Step");
+                },
+                others -> assertThat(actor(others).state()).isEqualTo(State.WAITING)));
   }
 
   @Test
@@ -318,11 +316,10 @@ class HangingRanksTest {
     }
 
     // A starved thread may be missed now and then, but five times in a row is no accident.
-    Waiting.untilAsserted(
-        () ->
-            assertThat(Stream.generate(() -> stacks(spec).activities().get(0)).limit(5))
-                .allMatch(RankActivity::hasLongQueue)
-                .allMatch(one -> frames(one).toString().contains("Hanging.onUpdate(")));
+    Waiting.untilAsserted(() ->
+        assertThat(Stream.generate(() -> stacks(spec).activities().get(0)).limit(5))
+            .allMatch(RankActivity::hasLongQueue)
+            .allMatch(one -> frames(one).toString().contains("Hanging.onUpdate(")));
     kill(spec);
   }
 
@@ -339,11 +336,10 @@ class HangingRanksTest {
             "a program that sleeps",
             () ->
                 Optional.of(stacks(spec).activities().get(0))
-                    .filter(
-                        one ->
-                            one.activity() instanceof Activity.Program program
-                                && program.command().equals("sleep")
-                                && program.lastLine().equals("step 1")));
+                    .filter(one ->
+                        one.activity() instanceof Activity.Program program
+                            && program.command().equals("sleep")
+                            && program.lastLine().equals("step 1")));
 
     assertThat(first.ranks()).isEqualTo(RankSet.range(1, 2));
     assertThat(((Activity.Program) first.activity()).activity()).isIn("sleeps", "waits");

@@ -79,11 +79,10 @@ public final class AsyncCommunicator implements AutoCloseable {
 
   /** See {@link Communicator#barrier}. */
   public CompletableFuture<Done> barrier() {
-    return collective(
-        () -> {
-          blocking.barrier();
-          return Done.getInstance();
-        });
+    return collective(() -> {
+      blocking.barrier();
+      return Done.getInstance();
+    });
   }
 
   /** See {@link Communicator#broadcast}. */

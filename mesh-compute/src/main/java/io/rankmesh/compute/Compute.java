@@ -207,14 +207,13 @@ public final class Compute {
             ranks
                 + ": the mesh is closing before a job has finished; wait for its future, such as with join()");
     job.thenApplyAsync(results -> read.apply(prepared.codec(), results), Callbacks.threads())
-        .whenComplete(
-            (value, failure) -> {
-              if (failure == null) {
-                result.complete(value);
-              } else {
-                result.completeExceptionally(Throwables.unwrap(failure));
-              }
-            });
+        .whenComplete((value, failure) -> {
+          if (failure == null) {
+            result.complete(value);
+          } else {
+            result.completeExceptionally(Throwables.unwrap(failure));
+          }
+        });
     Futures.always(result, () -> job.cancel(false));
     return result;
   }
@@ -263,9 +262,8 @@ public final class Compute {
   private Optional<CheckpointLocation> location(Prepared function) {
     Map<String, String> ofWorld =
         ranks.unwrap(WorldClient.class).watch().state().summary().inputs();
-    return checkpoints.map(
-        where ->
-            where.withProvenance(CodeServer.get(ranks.system()).provenance(function, ofWorld)));
+    return checkpoints.map(where ->
+        where.withProvenance(CodeServer.get(ranks.system()).provenance(function, ofWorld)));
   }
 
   private Prepared prepare(Object function) {

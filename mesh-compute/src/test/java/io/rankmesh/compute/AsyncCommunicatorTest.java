@@ -81,43 +81,42 @@ class AsyncCommunicatorTest {
 
   private static Behavior<Command> running(ActorContext<Command> context, SpawnContext spawn) {
     AsyncCommunicator peers = AsyncCommunicator.open(context.getSystem(), spawn, "sums");
-    return Behaviors.receiveMessage(
-        command -> {
-          if (command instanceof Sum request) {
-            context.pipeToSelf(
-                peers.allReduce(spawn.rank(), Op.SUM),
-                (sum, failure) -> new Summed(sum, failure, request.replyTo()));
-          } else if (command instanceof Reduce request) {
-            context.pipeToSelf(
-                peers.<Integer>allReduce(1, (left, right) -> request.defect().raise()),
-                (sum, failure) -> new Summed(sum, failure, request.replyTo()));
-          } else if (command instanceof Summed done) {
-            done.replyTo().tell("" + (done.failure() == null ? done.sum() : done.failure()));
-          } else if (command instanceof Everything request) {
-            everything(peers).thenAccept(request.replyTo()::tell);
-          } else if (command instanceof Reopen request) {
-            AsyncCommunicator next = AsyncCommunicator.open(context.getSystem(), spawn, "next");
-            if (request.closes()) {
-              next.close();
-            }
-            context.pipeToSelf(
-                next.allReduce(spawn.rank(), Op.SUM),
-                (sum, failure) -> new Summed(sum, failure, request.replyTo()));
-          } else if (command instanceof Abandon request) {
-            Stream.generate(peers::barrier)
-                .limit(1000)
-                .toList()
-                .get(999)
-                .whenComplete(
-                    (done, failure) -> request.replyTo().tell(Thread.currentThread().getName()));
-            peers.close();
-          } else if (command instanceof Listen) {
-            peers.receive(String.class, 1, 0);
-          } else {
-            throw new IllegalStateException("broken");
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(command -> {
+      if (command instanceof Sum request) {
+        context.pipeToSelf(
+            peers.allReduce(spawn.rank(), Op.SUM),
+            (sum, failure) -> new Summed(sum, failure, request.replyTo()));
+      } else if (command instanceof Reduce request) {
+        context.pipeToSelf(
+            peers.<Integer>allReduce(1, (left, right) -> request.defect().raise()),
+            (sum, failure) -> new Summed(sum, failure, request.replyTo()));
+      } else if (command instanceof Summed done) {
+        done.replyTo().tell("" + (done.failure() == null ? done.sum() : done.failure()));
+      } else if (command instanceof Everything request) {
+        everything(peers).thenAccept(request.replyTo()::tell);
+      } else if (command instanceof Reopen request) {
+        AsyncCommunicator next = AsyncCommunicator.open(context.getSystem(), spawn, "next");
+        if (request.closes()) {
+          next.close();
+        }
+        context.pipeToSelf(
+            next.allReduce(spawn.rank(), Op.SUM),
+            (sum, failure) -> new Summed(sum, failure, request.replyTo()));
+      } else if (command instanceof Abandon request) {
+        Stream.generate(peers::barrier)
+            .limit(1000)
+            .toList()
+            .get(999)
+            .whenComplete(
+                (done, failure) -> request.replyTo().tell(Thread.currentThread().getName()));
+        peers.close();
+      } else if (command instanceof Listen) {
+        peers.receive(String.class, 1, 0);
+      } else {
+        throw new IllegalStateException("broken");
+      }
+      return Behaviors.same();
+    });
   }
 
   /** Starts all operations before any has completed, and each receive before its send. */

@@ -126,12 +126,11 @@ class CollectivesTest {
 
     get(
         Compute.on(large)
-            .execute(
-                rank -> {
-                  assertEqual(rank.allReduce(data(rank.index(), 5), Op.SUM), sum(size, 5));
-                  assertThat(rank.allGather(rank.index())).isEqualTo(all);
-                  assertThat(rank.broadcast(rank.index(), size - 1)).isEqualTo(size - 1);
-                }));
+            .execute(rank -> {
+              assertEqual(rank.allReduce(data(rank.index(), 5), Op.SUM), sum(size, 5));
+              assertThat(rank.allGather(rank.index())).isEqualTo(all);
+              assertThat(rank.broadcast(rank.index(), size - 1)).isEqualTo(size - 1);
+            }));
     get(large.stop());
   }
 
@@ -266,22 +265,21 @@ class CollectivesTest {
   void communicatesInSubgroups(TestMesh mesh) {
     get(
         Compute.on(mesh.world("row=2,column=3"))
-            .execute(
-                rank -> {
-                  int row = rank.point().coordinate("row");
-                  int column = rank.point().coordinate("column");
-                  Communicator ownRow = rank.along("column");
+            .execute(rank -> {
+              int row = rank.point().coordinate("row");
+              int column = rank.point().coordinate("column");
+              Communicator ownRow = rank.along("column");
 
-                  assertThat(ownRow.index()).isEqualTo(column);
-                  assertThat(ownRow.allGather(rank.index()))
-                      .containsExactly(3 * row, 3 * row + 1, 3 * row + 2);
-                  if (row == 0) {
-                    rank.along("column").barrier();
-                  }
-                  assertThat(rank.along("row").allGather(rank.index()))
-                      .containsExactly(column, column + 3);
-                  assertThat(rank.allReduce(1, Op.SUM)).isEqualTo(6);
-                }));
+              assertThat(ownRow.index()).isEqualTo(column);
+              assertThat(ownRow.allGather(rank.index()))
+                  .containsExactly(3 * row, 3 * row + 1, 3 * row + 2);
+              if (row == 0) {
+                rank.along("column").barrier();
+              }
+              assertThat(rank.along("row").allGather(rank.index()))
+                  .containsExactly(column, column + 3);
+              assertThat(rank.allReduce(1, Op.SUM)).isEqualTo(6);
+            }));
   }
 
   @Test

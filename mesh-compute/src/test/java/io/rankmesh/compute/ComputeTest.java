@@ -105,28 +105,27 @@ class ComputeTest {
   void runsTheExamplesOfTheGuide() {
     get(
         Compute.on(world)
-            .execute(
-                rank -> {
-                  double[] part = {rank.index(), 1};
-                  double[] whole = Blocks.concat(rank.allGather(part)); // the parts of all ranks
-                  rank.allReduce(part, Op.SUM); // in place
-                  long total = rank.allReduce(1L, Op.SUM);
-                  String names = rank.allReduce("r" + rank.index(), (a, b) -> a + "," + b);
-                  String setting = rank.broadcast(rank.index() == 0 ? "fast" : null, 0);
+            .execute(rank -> {
+              double[] part = {rank.index(), 1};
+              double[] whole = Blocks.concat(rank.allGather(part)); // the parts of all ranks
+              rank.allReduce(part, Op.SUM); // in place
+              long total = rank.allReduce(1L, Op.SUM);
+              String names = rank.allReduce("r" + rank.index(), (a, b) -> a + "," + b);
+              String setting = rank.broadcast(rank.index() == 0 ? "fast" : null, 0);
 
-                  Communicator row = rank.along("column"); // the ranks that differ only in column
-                  int rowSum = row.allReduce(rank.index(), Op.SUM);
+              Communicator row = rank.along("column"); // the ranks that differ only in column
+              int rowSum = row.allReduce(rank.index(), Op.SUM);
 
-                  int next = (rank.index() + 1) % rank.size();
-                  int previous = (rank.index() + rank.size() - 1) % rank.size();
-                  rank.send(part, next);
-                  double[] halo = rank.receive(double[].class, previous);
+              int next = (rank.index() + 1) % rank.size();
+              int previous = (rank.index() + rank.size() - 1) % rank.size();
+              rank.send(part, next);
+              double[] halo = rank.receive(double[].class, previous);
 
-                  assertThat(whole).containsExactly(0, 1, 1, 1, 2, 1, 3, 1);
-                  assertThat(halo).containsExactly(6, 4);
-                  assertThat(List.<Object>of(total, names, setting, rowSum))
-                      .containsExactly(4L, "r0,r1,r2,r3", "fast", rank.index() < 2 ? 1 : 5);
-                }));
+              assertThat(whole).containsExactly(0, 1, 1, 1, 2, 1, 3, 1);
+              assertThat(halo).containsExactly(6, 4);
+              assertThat(List.<Object>of(total, names, setting, rowSum))
+                  .containsExactly(4L, "r0,r1,r2,r3", "fast", rank.index() < 2 ? 1 : 5);
+            }));
   }
 
   @Test
@@ -139,11 +138,10 @@ class ComputeTest {
     ValueMesh<String> results =
         get(
             Compute.on(world)
-                .run(
-                    rank -> {
-                      list.add(inner.apply(rank));
-                      return list + " " + nothing;
-                    }));
+                .run(rank -> {
+                  list.add(inner.apply(rank));
+                  return list + " " + nothing;
+                }));
 
     assertThat(results.values()).containsOnly("[7, 4] null");
     assertThat(list).containsExactly(7);
@@ -172,24 +170,21 @@ class ComputeTest {
     var results =
         get(
             Compute.on(world)
-                .run(
-                    rank -> {
-                      double[][] sums = {{1, rank.index()}, {2}};
-                      int[][][] atRoot = {{{rank.index()}}};
-                      rank.allReduce(sums, Op.SUM);
-                      rank.reduce(atRoot, Op.MAX, 0);
-                      return Arrays.deepToString(new Object[] {sums, atRoot});
-                    }));
+                .run(rank -> {
+                  double[][] sums = {{1, rank.index()}, {2}};
+                  int[][][] atRoot = {{{rank.index()}}};
+                  rank.allReduce(sums, Op.SUM);
+                  rank.reduce(atRoot, Op.MAX, 0);
+                  return Arrays.deepToString(new Object[] {sums, atRoot});
+                }));
 
     assertThat(results.values())
         .startsWith("[[[4.0, 6.0], [8.0]], [[[3]]]]", "[[[4.0, 6.0], [8.0]], [[[1]]]]");
     assertThat(
             failureOf(
                 Compute.on(world)
-                    .run(
-                        rank ->
-                            rank.allReduce(
-                                rank.index() == 0 ? new int[2][3] : new int[3][2], Op.SUM))))
+                    .run(rank ->
+                        rank.allReduce(rank.index() == 0 ? new int[2][3] : new int[3][2], Op.SUM))))
         .hasMessageContainingAll("int[2][3]", "int[3][2]");
   }
 
@@ -244,13 +239,12 @@ class ComputeTest {
     RankException failure =
         failureOf(
             Compute.on(world)
-                .execute(
-                    rank -> {
-                      if (rank.index() == 2) {
-                        readInput();
-                      }
-                      barrierOrRecord(rank);
-                    }));
+                .execute(rank -> {
+                  if (rank.index() == 2) {
+                    readInput();
+                  }
+                  barrierOrRecord(rank);
+                }));
 
     String cause = "w[2] threw java.io.UncheckedIOException: no input";
     assertThat(failure).hasMessage(cause).hasRootCauseMessage("java.io.IOException: disk");
@@ -268,13 +262,12 @@ class ComputeTest {
     World doomed = mesh.world(WorldSpec.named("doomed").withShape("slot=3"));
     CompletableFuture<?> job =
         Compute.on(doomed)
-            .execute(
-                rank -> {
-                  if (rank.index() == 1) {
-                    new CountDownLatch(1).await();
-                  }
-                  barrierOrRecord(rank);
-                });
+            .execute(rank -> {
+              if (rank.index() == 1) {
+                new CountDownLatch(1).await();
+              }
+              barrierOrRecord(rank);
+            });
     Waiting.until("two are waiting", () -> SEEN.size() == 2);
 
     mesh.kill(doomed, 1);
@@ -301,18 +294,17 @@ class ComputeTest {
   void stopsWhenCancelled() {
     CompletableFuture<?> job =
         Compute.on(world)
-            .execute(
-                rank -> {
-                  SEEN.add("running");
-                  try {
-                    if (rank.index() == 0) {
-                      new CountDownLatch(1).await();
-                    }
-                    rank.barrier();
-                  } finally {
-                    SEEN.add("ended");
-                  }
-                });
+            .execute(rank -> {
+              SEEN.add("running");
+              try {
+                if (rank.index() == 0) {
+                  new CountDownLatch(1).await();
+                }
+                rank.barrier();
+              } finally {
+                SEEN.add("ended");
+              }
+            });
     Waiting.until("all are running", () -> SEEN.size() == 4);
 
     job.cancel(true);
@@ -325,11 +317,10 @@ class ComputeTest {
     World hanging = mesh.world(WorldSpec.named("hanging").withShape("slot=2"));
     CompletableFuture<?> job =
         Compute.on(hanging)
-            .execute(
-                rank -> {
-                  SEEN.add("running");
-                  new CountDownLatch(1).await();
-                });
+            .execute(rank -> {
+              SEEN.add("running");
+              new CountDownLatch(1).await();
+            });
     Waiting.until("both are running", () -> SEEN.size() == 2);
 
     var stacks = get(mesh.mesh().admin().stacks(SliceName.parse("hanging[0]")));
@@ -344,27 +335,25 @@ class ComputeTest {
   void reportsHowLongRanksHaveWaited(TestMesh mesh) {
     CompletableFuture<?> job =
         Compute.on(world)
-            .execute(
-                rank -> {
-                  switch (rank.index()) {
-                    case 0 -> rank.along("column").allReduce(1, Op.SUM);
-                    case 1 -> new CountDownLatch(1).await();
-                    case 2 -> rank.receive(String.class, 1);
-                    default -> {}
-                  }
-                });
+            .execute(rank -> {
+              switch (rank.index()) {
+                case 0 -> rank.along("column").allReduce(1, Op.SUM);
+                case 1 -> new CountDownLatch(1).await();
+                case 2 -> rank.receive(String.class, 1);
+                default -> {}
+              }
+            });
 
-    Waiting.untilAsserted(
-        () ->
-            assertThat(get(mesh.mesh().admin().stacks(SliceName.parse("w"))).progress())
-                .extracting(
-                    one -> one.actor().owner().rank().value(),
-                    one -> one.progress().waited().map(Duration::isZero))
-                .containsExactlyInAnyOrder(
-                    tuple(0, Optional.of(false)),
-                    tuple(1, Optional.of(true)),
-                    tuple(2, Optional.of(false)),
-                    tuple(3, Optional.empty())));
+    Waiting.untilAsserted(() ->
+        assertThat(get(mesh.mesh().admin().stacks(SliceName.parse("w"))).progress())
+            .extracting(
+                one -> one.actor().owner().rank().value(),
+                one -> one.progress().waited().map(Duration::isZero))
+            .containsExactlyInAnyOrder(
+                tuple(0, Optional.of(false)),
+                tuple(1, Optional.of(true)),
+                tuple(2, Optional.of(false)),
+                tuple(3, Optional.empty())));
     job.cancel(true);
   }
 

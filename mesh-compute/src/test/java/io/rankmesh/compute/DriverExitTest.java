@@ -66,10 +66,9 @@ class DriverExitTest {
       EVENTS.clear();
     }
 
-    Waiting.untilAsserted(
-        () ->
-            assertThat(EVENTS)
-                .containsExactlyInAnyOrder("interrupted job", "interrupted map", "closed own"));
+    Waiting.untilAsserted(() ->
+        assertThat(EVENTS)
+            .containsExactlyInAnyOrder("interrupted job", "interrupted map", "closed own"));
     get(Compute.on(world).execute(ofOther::remove));
   }
 

@@ -91,11 +91,10 @@ class ForeignLibraryTest {
         Compute.on(world)
             .withCheckpoints(directory)
             .run(
-                overASocket(
-                    rank -> {
-                      WAITING.incrementAndGet();
-                      Relaxation.block();
-                    }));
+                overASocket(rank -> {
+                  WAITING.incrementAndGet();
+                  Relaxation.block();
+                }));
     Waiting.until("the connection", () -> WAITING.get() == 1);
 
     get(world.at(1).restart());
@@ -109,14 +108,13 @@ class ForeignLibraryTest {
     var job =
         Compute.on(world)
             .withCheckpoints(directory)
-            .execute(
-                rank -> {
-                  WAITING.incrementAndGet();
-                  if (rank.attempt() == 1 && rank.index() == 0) {
-                    NATIVE_CALL.acquireUninterruptibly();
-                  }
-                  rank.barrier();
-                });
+            .execute(rank -> {
+              WAITING.incrementAndGet();
+              if (rank.attempt() == 1 && rank.index() == 0) {
+                NATIVE_CALL.acquireUninterruptibly();
+              }
+              rank.barrier();
+            });
     Waiting.until("both ranks", () -> WAITING.get() == 2);
     get(world.at(1).restart());
     return job;
@@ -147,18 +145,17 @@ class ForeignLibraryTest {
     var job =
         Compute.on(world)
             .withCheckpoints(directory)
-            .run(
-                rank -> {
-                  rank.barrier();
-                  if (rank.attempt() == 1 && rank.index() == 1) {
-                    rank.receive(int.class, 0);
-                    Runtime.getRuntime().halt(7);
-                  } else if (rank.attempt() == 1) {
-                    rank.send(0, 1);
-                    NATIVE_CALL.acquireUninterruptibly();
-                  }
-                  return rank.attempt();
-                });
+            .run(rank -> {
+              rank.barrier();
+              if (rank.attempt() == 1 && rank.index() == 1) {
+                rank.receive(int.class, 0);
+                Runtime.getRuntime().halt(7);
+              } else if (rank.attempt() == 1) {
+                rank.send(0, 1);
+                NATIVE_CALL.acquireUninterruptibly();
+              }
+              return rank.attempt();
+            });
 
     assertThat(get(job).values()).containsOnly(2);
     assertThat(ProcessHandle.of(before).filter(ProcessHandle::isAlive)).isEmpty();

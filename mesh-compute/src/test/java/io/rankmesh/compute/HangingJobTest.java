@@ -77,18 +77,17 @@ class HangingJobTest {
     List<ProcInfo> before = world.procs();
     CompletableFuture<ValueMesh<Integer>> job =
         compute(world, Duration.ofSeconds(8))
-            .run(
-                rank -> {
-                  while (rank.attempt() < 3) {
-                    rank.checkpoint(0);
-                    if (rank.index() == 1 && rank.attempt() == 1) {
-                      new FileInputStream(pipe.toFile()).close(); // waits for a writer
-                    } else if (rank.index() == 1) {
-                      Files.writeString(resumed, "");
-                    }
-                  }
-                  return rank.attempt();
-                });
+            .run(rank -> {
+              while (rank.attempt() < 3) {
+                rank.checkpoint(0);
+                if (rank.index() == 1 && rank.attempt() == 1) {
+                  new FileInputStream(pipe.toFile()).close(); // waits for a writer
+                } else if (rank.index() == 1) {
+                  Files.writeString(resumed, "");
+                }
+              }
+              return rank.attempt();
+            });
     Waiting.until("the second attempt", () -> Files.exists(resumed));
 
     mesh.pause(world, 1);

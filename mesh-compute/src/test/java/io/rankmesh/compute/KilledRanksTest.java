@@ -43,21 +43,20 @@ class KilledRanksTest {
     CompletableFuture<?> job =
         Compute.on(world)
             .withCheckpoints(directory)
-            .execute(
-                rank -> {
-                  int number = rank.restore(Integer.class).orElse(0);
-                  assertThat(number).isGreaterThanOrEqualTo(COMMITTED.get());
-                  assertThat(rank.allReduce(number, Op.MIN)).isEqualTo(number);
-                  rank.lastCheckpoint().ifPresent(KilledRanksTest::assertWhole);
-                  while (rank.attempt() <= KILLS) {
-                    String text = "number " + ++number;
-                    rank.checkpoint(
-                        number,
-                        files -> Files.writeString(files.resolve("file-" + rank.index()), text));
-                    COMMITTED.accumulateAndGet(number, Math::max);
-                    ATTEMPT.accumulateAndGet(rank.attempt(), Math::max);
-                  }
-                });
+            .execute(rank -> {
+              int number = rank.restore(Integer.class).orElse(0);
+              assertThat(number).isGreaterThanOrEqualTo(COMMITTED.get());
+              assertThat(rank.allReduce(number, Op.MIN)).isEqualTo(number);
+              rank.lastCheckpoint().ifPresent(KilledRanksTest::assertWhole);
+              while (rank.attempt() <= KILLS) {
+                String text = "number " + ++number;
+                rank.checkpoint(
+                    number,
+                    files -> Files.writeString(files.resolve("file-" + rank.index()), text));
+                COMMITTED.accumulateAndGet(number, Math::max);
+                ATTEMPT.accumulateAndGet(rank.attempt(), Math::max);
+              }
+            });
 
     CompletableFuture<?> reader =
         CompletableFuture.runAsync(
@@ -100,17 +99,16 @@ class KilledRanksTest {
     CompletableFuture<ValueMesh<Integer>> job =
         Compute.on(world)
             .withCheckpoints(directory.resolve("job"))
-            .run(
-                rank ->
-                    Relaxation.run(
-                        rank,
-                        LARGE,
-                        10,
-                        step -> {
-                          while (rank.attempt() == 1 && step == 5) {
-                            rank.allReduce(new double[LARGE], Op.SUM);
-                          }
-                        }));
+            .run(rank ->
+                Relaxation.run(
+                    rank,
+                    LARGE,
+                    10,
+                    step -> {
+                      while (rank.attempt() == 1 && step == 5) {
+                        rank.allReduce(new double[LARGE], Op.SUM);
+                      }
+                    }));
     Waiting.until("a checkpoint", () -> Files.exists(directory.resolve("job/checkpoint-2")));
 
     mesh.kill(world, 0);
@@ -130,27 +128,23 @@ class KilledRanksTest {
     String report = directory.resolve("report").toString();
     CompletableFuture<?> job =
         Compute.on(world)
-            .execute(
-                rank -> {
-                  if (rank.index() == 1) {
-                    rank.receive(String.class, 0);
-                    Runtime.getRuntime().halt(7);
-                  } else if (rank.index() == 0) {
-                    rank.send("exit", 1);
-                    try {
-                      rank.barrier();
-                    } catch (RankException e) {
-                      Files.writeString(Path.of(report), e.getMessage());
-                    }
-                  }
-                });
+            .execute(rank -> {
+              if (rank.index() == 1) {
+                rank.receive(String.class, 0);
+                Runtime.getRuntime().halt(7);
+              } else if (rank.index() == 0) {
+                rank.send("exit", 1);
+                try {
+                  rank.barrier();
+                } catch (RankException e) {
+                  Files.writeString(Path.of(report), e.getMessage());
+                }
+              }
+            });
 
     assertThat(failureOf(job))
         .hasMessageStartingWith("jvms[1] is lost: proc jvms[1] exited with code 7");
-    Waiting.untilAsserted(
-        () ->
-            assertThat(Path.of(report))
-                .content()
-                .contains("barrier() failed", "exited with code 7"));
+    Waiting.untilAsserted(() ->
+        assertThat(Path.of(report)).content().contains("barrier() failed", "exited with code 7"));
   }
 }

@@ -25,12 +25,11 @@ class LongJobTest {
     Compute compute = Compute.on(mesh.world("slot=2")).withCheckpoints(directory.resolve("job"));
 
     assertThat(
-            get(compute.run(
-                    rank -> {
-                      assertThat(rank.lastCheckpoint()).as("a second attempt").isEmpty();
-                      rank.checkpoint(afterManyPolls("state"));
-                      return afterManyPolls(rank.index());
-                    }))
+            get(compute.run(rank -> {
+              assertThat(rank.lastCheckpoint()).as("a second attempt").isEmpty();
+              rank.checkpoint(afterManyPolls("state"));
+              return afterManyPolls(rank.index());
+            }))
                 .values())
         .containsExactly(0, 1);
   }

@@ -35,15 +35,14 @@ class LongSilenceTest {
     CompletableFuture<ValueMesh<Integer>> job =
         Compute.on(world)
             .withCheckpoints(directory.resolve("checkpoints"))
-            .run(
-                rank -> {
-                  Files.createFile(Path.of(marks, rank.index() + "." + rank.attempt()));
-                  if (rank.attempt() == 1) {
-                    Relaxation.block();
-                  }
-                  rank.barrier();
-                  return rank.attempt();
-                });
+            .run(rank -> {
+              Files.createFile(Path.of(marks, rank.index() + "." + rank.attempt()));
+              if (rank.attempt() == 1) {
+                Relaxation.block();
+              }
+              rank.barrier();
+              return rank.attempt();
+            });
     Waiting.until("rank 0", () -> Files.exists(directory.resolve("0.1")));
     Waiting.until("rank 1", () -> Files.exists(directory.resolve("1.1")));
 

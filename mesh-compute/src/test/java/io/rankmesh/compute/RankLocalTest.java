@@ -70,11 +70,10 @@ class RankLocalTest {
     assertThat(compute.map(Stream.of(0), (rank, item) -> resource.get(rank).uses))
         .containsExactly(1);
 
-    Waiting.untilAsserted(
-        () ->
-            assertThat(get(mesh.mesh().admin().stacks(SliceName.all(world.id()))).toString())
-                .as("the stacks omit the idle actor that holds the values")
-                .doesNotContain("compute-sessions"));
+    Waiting.untilAsserted(() ->
+        assertThat(get(mesh.mesh().admin().stacks(SliceName.all(world.id()))).toString())
+            .as("the stacks omit the idle actor that holds the values")
+            .doesNotContain("compute-sessions"));
 
     mesh.kill(world, 1);
     Waiting.until("the close", () -> EVENTS.contains("close 1"));
@@ -83,11 +82,10 @@ class RankLocalTest {
     assertThat(EVENTS).contains("close 0");
 
     get(world.stop());
-    Waiting.untilAsserted(
-        () ->
-            assertThat(EVENTS)
-                .containsExactlyInAnyOrder(
-                    "open 0", "open 1", "close 1", "open 1", "close 0", "close 1"));
+    Waiting.untilAsserted(() ->
+        assertThat(EVENTS)
+            .containsExactlyInAnyOrder(
+                "open 0", "open 1", "close 1", "open 1", "close 0", "close 1"));
   }
 
   @Test
@@ -121,11 +119,10 @@ class RankLocalTest {
   void failsOnce(TestMesh mesh) {
     Compute compute = Compute.on(mesh.world("slot=1"));
     RankLocal<String> broken =
-        RankLocal.of(
-            rank -> {
-              EVENTS.add("try");
-              throw new IOException("no model");
-            });
+        RankLocal.of(rank -> {
+          EVENTS.add("try");
+          throw new IOException("no model");
+        });
     String cause = "could not create its RankLocal: java.io.IOException: no model";
 
     assertThat(Failures.failureOf(compute.run(broken::get))).hasMessageEndingWith(cause);

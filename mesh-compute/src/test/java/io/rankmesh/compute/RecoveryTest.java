@@ -102,22 +102,21 @@ class RecoveryTest {
   /** Starts a job whose victim blocks in attempt i before step {@code blocksAt[i - 1]}. */
   private CompletableFuture<ValueMesh<Integer>> start(int length, int victim, int... blocksAt) {
     return compute()
-        .run(
-            rank ->
-                Relaxation.run(
-                    rank,
-                    length,
-                    STEPS,
-                    step -> {
-                      int attempt = rank.attempt();
-                      STARTS.putIfAbsent(List.of(attempt, rank.index()), step);
-                      if (rank.index() == victim
-                          && attempt <= blocksAt.length
-                          && step == blocksAt[attempt - 1]) {
-                        BLOCKED.add(attempt);
-                        Relaxation.block();
-                      }
-                    }));
+        .run(rank ->
+            Relaxation.run(
+                rank,
+                length,
+                STEPS,
+                step -> {
+                  int attempt = rank.attempt();
+                  STARTS.putIfAbsent(List.of(attempt, rank.index()), step);
+                  if (rank.index() == victim
+                      && attempt <= blocksAt.length
+                      && step == blocksAt[attempt - 1]) {
+                    BLOCKED.add(attempt);
+                    Relaxation.block();
+                  }
+                }));
   }
 
   private void killIn(int attempt, int rank) {
@@ -144,19 +143,17 @@ class RecoveryTest {
     var subscription = get(mesh.mesh().events(SnapshotFilter.all(), events::add));
     failureOf(
         compute()
-            .execute(
-                rank -> {
-                  rank.checkpoint(1);
-                  rank.checkpoint(2);
-                  rank.barrier();
-                  throw new IllegalStateException("broken");
-                }));
+            .execute(rank -> {
+              rank.checkpoint(1);
+              rank.checkpoint(2);
+              rank.barrier();
+              throw new IllegalStateException("broken");
+            }));
 
-    Waiting.untilAsserted(
-        () ->
-            assertThat(events)
-                .filteredOn(WorldEvent.Checkpointed.class::isInstance)
-                .containsExactly(checkpointed(1), checkpointed(2)));
+    Waiting.untilAsserted(() ->
+        assertThat(events)
+            .filteredOn(WorldEvent.Checkpointed.class::isInstance)
+            .containsExactly(checkpointed(1), checkpointed(2)));
     subscription.close();
   }
 
@@ -256,16 +253,15 @@ class RecoveryTest {
     world = mesh.world(WORLD.withRespawn());
     CompletableFuture<ValueMesh<Integer>> job =
         compute()
-            .run(
-                rank -> {
-                  if (rank.index() == 1 && rank.attempt() == 1) {
-                    Waiting.until("the others", () -> STARTS.size() == 2);
-                    BLOCKED.add(1);
-                    Relaxation.block();
-                  }
-                  STARTS.put(List.of(rank.attempt(), rank.index()), 0);
-                  return rank.attempt();
-                });
+            .run(rank -> {
+              if (rank.index() == 1 && rank.attempt() == 1) {
+                Waiting.until("the others", () -> STARTS.size() == 2);
+                BLOCKED.add(1);
+                Relaxation.block();
+              }
+              STARTS.put(List.of(rank.attempt(), rank.index()), 0);
+              return rank.attempt();
+            });
 
     killIn(1, 1);
 
@@ -284,15 +280,14 @@ class RecoveryTest {
     world = mesh.world(WORLD.withRespawn());
     job =
         Compute.on(world)
-            .execute(
-                rank -> {
-                  rank.barrier();
-                  BLOCKED.add(2);
-                  if (rank.index() == 2) {
-                    Relaxation.block();
-                  }
-                  rank.barrier();
-                });
+            .execute(rank -> {
+              rank.barrier();
+              BLOCKED.add(2);
+              if (rank.index() == 2) {
+                Relaxation.block();
+              }
+              rank.barrier();
+            });
     killIn(2, 2);
     assertThat(failureOf(job)).hasMessageStartingWith("w[2] is lost: proc w[2] ");
   }
@@ -323,14 +318,13 @@ class RecoveryTest {
     world = mesh.world(WorldSpec.named("w").withShape("slot=1").withRespawn(100, HOUR));
     CompletableFuture<?> job =
         compute()
-            .execute(
-                rank -> {
-                  if (rank.attempt() == 2) {
-                    rank.checkpoint("progress");
-                  }
-                  BLOCKED.add(rank.attempt());
-                  Relaxation.block();
-                });
+            .execute(rank -> {
+              if (rank.attempt() == 2) {
+                rank.checkpoint("progress");
+              }
+              BLOCKED.add(rank.attempt());
+              Relaxation.block();
+            });
 
     for (int attempt = 1; attempt <= 12; attempt++) {
       killIn(attempt, 0);
@@ -348,16 +342,15 @@ class RecoveryTest {
     int restarts = JobState.MAX_ATTEMPTS_WITHOUT_CHECKPOINT + 1;
     CompletableFuture<ValueMesh<Integer>> job =
         compute()
-            .run(
-                rank -> {
-                  rank.barrier();
-                  if (rank.index() == 1 && rank.attempt() <= restarts) {
-                    BLOCKED.add(rank.attempt());
-                    Relaxation.block();
-                  }
-                  rank.barrier();
-                  return rank.attempt();
-                });
+            .run(rank -> {
+              rank.barrier();
+              if (rank.index() == 1 && rank.attempt() <= restarts) {
+                BLOCKED.add(rank.attempt());
+                Relaxation.block();
+              }
+              rank.barrier();
+              return rank.attempt();
+            });
 
     for (int i = 1; i <= restarts; i++) {
       int attempt = i;
@@ -493,12 +486,11 @@ class RecoveryTest {
     world = mesh.world(WORLD);
     var first =
         compute()
-            .execute(
-                rank -> {
-                  gate("started").complete(null);
-                  gate("taken").join();
-                  rank.checkpoint(1);
-                });
+            .execute(rank -> {
+              gate("started").complete(null);
+              gate("taken").join();
+              rank.checkpoint(1);
+            });
     get(gate("started"));
 
     RankFunction<Boolean> other = rank -> rank.restore(Integer.class).isPresent();
@@ -634,12 +626,11 @@ class RecoveryTest {
     get(world.at(0).spawn("slow", SLOW_TO_STOP, "stop"));
     CompletableFuture<?> job =
         Compute.on(world.at(0))
-            .run(
-                rank -> {
-                  BLOCKED.add(rank.attempt());
-                  Relaxation.block();
-                  return 0;
-                });
+            .run(rank -> {
+              BLOCKED.add(rank.attempt());
+              Relaxation.block();
+              return 0;
+            });
     Waiting.until("the job", () -> !BLOCKED.isEmpty());
     mesh.kill(world, 1);
     Waiting.until("the loss", () -> world.procs().get(1).health().hasEnded());

@@ -60,14 +60,10 @@ class SharedJvmsTest {
                   }
                 }));
     get(Compute.on(world).execute(rank -> System.out.println("I am " + rank.index())));
-    untilAsserted(
-        () ->
-            IntStream.range(0, 3)
-                .forEach(
-                    rank ->
-                        assertThat(output.get(rank))
-                            .containsOnlyOnce("I am ")
-                            .contains("I am " + rank)));
+    untilAsserted(() ->
+        IntStream.range(0, 3)
+            .forEach(rank ->
+                assertThat(output.get(rank)).containsOnlyOnce("I am ").contains("I am " + rank)));
 
     untilAsserted( // the thread of a function outlasts its result
         () ->
@@ -75,15 +71,13 @@ class SharedJvmsTest {
                     get(mesh.mesh().admin().stacks(SliceName.parse("one[slot=1..3]"))).activities())
                 .extracting(activity -> activity.ranks())
                 .containsExactly(RankSet.range(1, 3)));
-    untilAsserted(
-        () ->
-            assertThat(get(mesh.mesh().admin().usage(world.id(), Optional.empty())).ranks())
-                .anyMatch(
-                    usage ->
-                        usage.isShared()
-                            && usage.ranks().size() == 3
-                            && usage.values().containsKey(Measure.MEMORY))
-                .anyMatch(usage -> !usage.isShared() && usage.values().containsKey(Measure.CPU)));
+    untilAsserted(() ->
+        assertThat(get(mesh.mesh().admin().usage(world.id(), Optional.empty())).ranks())
+            .anyMatch(usage ->
+                usage.isShared()
+                    && usage.ranks().size() == 3
+                    && usage.values().containsKey(Measure.MEMORY))
+            .anyMatch(usage -> !usage.isShared() && usage.values().containsKey(Measure.CPU)));
     get(world.stop());
   }
 
@@ -108,17 +102,16 @@ class SharedJvmsTest {
     List<Integer> restored =
         get(Compute.on(world)
                 .withCheckpoints(directory)
-                .run(
-                    rank -> {
-                      if (rank.attempt() == 1) {
-                        rank.checkpoint(10 + rank.index());
-                        if (rank.index() == 3) {
-                          System.exit(7);
-                        }
-                      }
-                      rank.barrier();
-                      return rank.restore(Integer.class).orElseThrow();
-                    }))
+                .run(rank -> {
+                  if (rank.attempt() == 1) {
+                    rank.checkpoint(10 + rank.index());
+                    if (rank.index() == 3) {
+                      System.exit(7);
+                    }
+                  }
+                  rank.barrier();
+                  return rank.restore(Integer.class).orElseThrow();
+                }))
             .values();
 
     assertThat(restored).containsExactly(10, 11, 12, 13);
@@ -160,18 +153,17 @@ class SharedJvmsTest {
 
     get(
         Compute.on(world)
-            .execute(
-                rank -> {
-                  for (int source = 1; source < rank.size(); source++) {
-                    for (int i = 0; i < 60; i++) {
-                      if (rank.index() == 0) {
-                        rank.receive(byte[].class, source);
-                      } else if (rank.index() == source) {
-                        rank.send(new byte[1 << 20], 0);
-                      }
-                    }
+            .execute(rank -> {
+              for (int source = 1; source < rank.size(); source++) {
+                for (int i = 0; i < 60; i++) {
+                  if (rank.index() == 0) {
+                    rank.receive(byte[].class, source);
+                  } else if (rank.index() == source) {
+                    rank.send(new byte[1 << 20], 0);
                   }
-                }));
+                }
+              }
+            }));
     RankProcedure neverReceives =
         rank -> {
           while (true) {
@@ -207,23 +199,21 @@ class SharedJvmsTest {
     Path started = directory.resolve("started");
     var sleeper =
         Compute.on(world)
-            .execute(
-                rank -> {
-                  Files.writeString(started, "");
-                  Relaxation.block();
-                });
+            .execute(rank -> {
+              Files.writeString(started, "");
+              Relaxation.block();
+            });
     untilAsserted(() -> assertThat(started).exists());
     get(
         Compute.on(world)
-            .execute(
-                rank -> {
-                  for (int i = 0; i < 4; i++) {
-                    rank.send(new byte[4 << 20], (rank.index() + 1) % rank.size());
-                  }
-                  for (int i = 0; i < 4; i++) {
-                    rank.receive(byte[].class, (rank.index() + rank.size() - 1) % rank.size());
-                  }
-                }));
+            .execute(rank -> {
+              for (int i = 0; i < 4; i++) {
+                rank.send(new byte[4 << 20], (rank.index() + 1) % rank.size());
+              }
+              for (int i = 0; i < 4; i++) {
+                rank.receive(byte[].class, (rank.index() + rank.size() - 1) % rank.size());
+              }
+            }));
     sleeper.cancel(true);
     get(world.stop());
   }

@@ -164,13 +164,12 @@ class StreamingMapTest {
                 });
 
     List<Integer> all = new ArrayList<>();
-    results.forEach(
-        item -> {
-          all.add(item);
-          if (all.size() == 19_999) {
-            LAST_IS_TAKEN.countDown();
-          }
-        });
+    results.forEach(item -> {
+      all.add(item);
+      if (all.size() == 19_999) {
+        LAST_IS_TAKEN.countDown();
+      }
+    });
     assertThat(all).endsWith(0).hasSize(20_000);
   }
 
@@ -334,12 +333,11 @@ class StreamingMapTest {
     failing = 0;
     try (Stream<Integer> results =
         compute
-            .withProgressListener(
-                progress -> {
-                  if (progress.completed() == 99) {
-                    others.complete(Done.getInstance());
-                  }
-                })
+            .withProgressListener(progress -> {
+              if (progress.completed() == 99) {
+                others.complete(Done.getInstance());
+              }
+            })
             .map(numbers(100), function)) {
       CompletableFuture.supplyAsync(results::toList, task -> new Thread(task).start());
       get(others);

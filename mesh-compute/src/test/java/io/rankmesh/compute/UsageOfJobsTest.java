@@ -27,19 +27,18 @@ class UsageOfJobsTest {
   void measuresShortJobs() {
     try (TestMesh mesh = TestMesh.start(1, "mesh.history.sample-interval = 2s")) {
       World world = mesh.world(WorldSpec.named("steps").withShape("slot=2").withJvmProcs());
-      Waiting.untilAsserted(
-          () -> {
-            get(Compute.on(world).execute(UsageOfJobsTest::step));
-            Map<Measure, Double> values =
-                get(mesh.mesh().admin().usage(world.id(), Optional.empty())).ranks().stream()
-                    .filter(usage -> usage.ranks().contains(0))
-                    .findFirst()
-                    .map(usage -> usage.values())
-                    .orElse(Map.of());
-            assertThat(values).containsKeys(Measure.HEAP, Measure.GC, Measure.WAIT);
-            assertThat(values.get(Measure.WAIT)).isGreaterThan(0.2);
-            assertThat(values.get(Measure.TRAFFIC)).isGreaterThan(100_000);
-          });
+      Waiting.untilAsserted(() -> {
+        get(Compute.on(world).execute(UsageOfJobsTest::step));
+        Map<Measure, Double> values =
+            get(mesh.mesh().admin().usage(world.id(), Optional.empty())).ranks().stream()
+                .filter(usage -> usage.ranks().contains(0))
+                .findFirst()
+                .map(usage -> usage.values())
+                .orElse(Map.of());
+        assertThat(values).containsKeys(Measure.HEAP, Measure.GC, Measure.WAIT);
+        assertThat(values.get(Measure.WAIT)).isGreaterThan(0.2);
+        assertThat(values.get(Measure.TRAFFIC)).isGreaterThan(100_000);
+      });
     }
   }
 

@@ -83,17 +83,16 @@ final class ApiHandlers {
     int limit = query.integer("limit", 1, MAX_RANKS).orElse(DEFAULT_LIMIT);
     Optional<String> health = query.text("state");
     return findOrFinished(world, query)
-        .thenCompose(
-            found -> {
-              IntPredicate slice = selection(name, found.state());
-              return page(
-                  found,
-                  one ->
-                      one.rank() > after
-                          && slice.test(one.rank())
-                          && health.map(one.health()::equals).orElse(true),
-                  limit);
-            });
+        .thenCompose(found -> {
+          IntPredicate slice = selection(name, found.state());
+          return page(
+              found,
+              one ->
+                  one.rank() > after
+                      && slice.test(one.rank())
+                      && health.map(one.health()::equals).orElse(true),
+              limit);
+        });
   }
 
   CompletableFuture<RankView.WithUsage> rank(String world, String rank, Parameters query) {
@@ -104,9 +103,8 @@ final class ApiHandlers {
   private CompletableFuture<RankView.WithUsage> rank(KnownWorld world, ProcId proc) {
     String missing = proc + ": does not exist; the shape is " + world.state().shape();
     return page(world, one -> one.proc().equals(proc), 1)
-        .thenApply(
-            page ->
-                page.ranks().stream().findFirst().orElseThrow(() -> HttpProblem.notFound(missing)));
+        .thenApply(page ->
+            page.ranks().stream().findFirst().orElseThrow(() -> HttpProblem.notFound(missing)));
   }
 
   private CompletableFuture<RankView.Page> page(
@@ -120,14 +118,13 @@ final class ApiHandlers {
     SliceName name = slice(world, query);
     return findOrFinished(world, query)
         .thenApply(KnownWorld::state)
-        .thenCompose(
-            found -> {
-              IntPredicate slice = selection(name, found);
-              int size = found.shape().isKnown() ? found.shape().size() : 0;
-              return mesh.admin()
-                  .usage(name.world(), query.text("id"))
-                  .thenApply(usage -> UsageByRank.of(usage, size, slice));
-            });
+        .thenCompose(found -> {
+          IntPredicate slice = selection(name, found);
+          int size = found.shape().isKnown() ? found.shape().size() : 0;
+          return mesh.admin()
+              .usage(name.world(), query.text("id"))
+              .thenApply(usage -> UsageByRank.of(usage, size, slice));
+        });
   }
 
   CompletableFuture<TimelineView> timeline(String world, Parameters query) {
@@ -185,11 +182,8 @@ final class ApiHandlers {
   private CompletableFuture<WorldSnapshot> find(String world) {
     String missing = "world " + world + ": does not exist; api/v1/worlds lists the worlds";
     return mesh.snapshot(SnapshotFilter.world(new WorldId(world)))
-        .thenApply(
-            found ->
-                found.worlds().stream()
-                    .findFirst()
-                    .orElseThrow(() -> HttpProblem.notFound(missing)));
+        .thenApply(found ->
+            found.worlds().stream().findFirst().orElseThrow(() -> HttpProblem.notFound(missing)));
   }
 
   /** Returns the finished world with the query's id, or else the newest world of this name. */
@@ -197,16 +191,12 @@ final class ApiHandlers {
     String missing =
         query
             .text("id")
-            .map(
-                id ->
-                    "no finished world has id "
-                        + id
-                        + "; api/v1/overview lists the finished worlds")
+            .map(id ->
+                "no finished world has id " + id + "; api/v1/overview lists the finished worlds")
             .orElse("does not exist; api/v1/worlds lists the worlds");
     return KnownWorld.find(mesh, new WorldId(world), query.text("id"))
-        .thenApply(
-            found ->
-                found.orElseThrow(() -> HttpProblem.notFound("world " + world + ": " + missing)));
+        .thenApply(found ->
+            found.orElseThrow(() -> HttpProblem.notFound("world " + world + ": " + missing)));
   }
 
   private static ProcId proc(String world, String rank) {

@@ -64,10 +64,9 @@ final class ApiRoutes {
   /** Serves GET requests that may have these query parameters. */
   private static Route read(
       Function<Parameters, CompletableFuture<? extends Record>> handler, String... parameters) {
-    return get(
-        () ->
-            Parameters.query(
-                List.of(parameters), query -> onSuccess(handler.apply(query), ApiRoutes::json)));
+    return get(() ->
+        Parameters.query(
+            List.of(parameters), query -> onSuccess(handler.apply(query), ApiRoutes::json)));
   }
 
   /** Responds with a record as JSON. */

@@ -84,11 +84,10 @@ final class EventBuffer {
     CompletableFuture<Void> reader = new CompletableFuture<>();
     waiting.add(reader);
     return Background.completeOnTimeout(reader, null, timeout)
-        .thenApply(
-            woken -> {
-              waiting.remove(reader);
-              return read(position);
-            });
+        .thenApply(woken -> {
+          waiting.remove(reader);
+          return read(position);
+        });
   }
 
   private synchronized Optional<List<Entry>> read(long position) {

@@ -85,12 +85,11 @@ final class EventStreams implements AutoCloseable {
 
   private CompletableFuture<State> request() {
     return feed.whenSubscribed()
-        .thenCompose(
-            subscribed -> {
-              long position = buffer.last();
-              return mesh.snapshot(SnapshotFilter.all())
-                  .thenApply(snapshot -> new State(position, snapshot));
-            });
+        .thenCompose(subscribed -> {
+          long position = buffer.last();
+          return mesh.snapshot(SnapshotFilter.all())
+              .thenApply(snapshot -> new State(position, snapshot));
+        });
   }
 
   /** Resumes after {@code Last-Event-ID} if possible, or else starts with the current state. */
@@ -138,11 +137,10 @@ final class EventStreams implements AutoCloseable {
   }
 
   private Route stream(Source<ServerSentEvent, NotUsed> events) {
-    return extractMaterializer(
-        materializer ->
-            permits.tryAcquire()
-                ? completeOK(start(events, materializer), EventStreamMarshalling.toEventStream())
-                : tooManyStreams());
+    return extractMaterializer(materializer ->
+        permits.tryAcquire()
+            ? completeOK(start(events, materializer), EventStreamMarshalling.toEventStream())
+            : tooManyStreams());
   }
 
   /**

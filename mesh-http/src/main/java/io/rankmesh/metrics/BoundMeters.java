@@ -50,9 +50,8 @@ final class BoundMeters {
         registry.remove(requireNonNull(cells.remove(series)).meter);
       }
     }
-    samples.forEach(
-        (series, value) ->
-            cells.computeIfAbsent(series, added -> new Cell(added, value)).value = value);
+    samples.forEach((series, value) ->
+        cells.computeIfAbsent(series, added -> new Cell(added, value)).value = value);
   }
 
   void removeAll() {

@@ -40,12 +40,11 @@ final class LinkCounters {
         current.put(new Counter(node.node(), link.peer(), RETURNED), link.returnedCount());
       }
     }
-    current.forEach(
-        (counter, count) -> {
-          long before = previous.getOrDefault(counter, 0L);
-          boolean wasReset = count < before;
-          add(counter.result(), (double) (wasReset ? count : count - before));
-        });
+    current.forEach((counter, count) -> {
+      long before = previous.getOrDefault(counter, 0L);
+      boolean wasReset = count < before;
+      add(counter.result(), (double) (wasReset ? count : count - before));
+    });
     previous = current;
   }
 

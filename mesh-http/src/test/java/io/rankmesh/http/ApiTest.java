@@ -61,18 +61,17 @@ class ApiTest extends HttpTest {
     JsonNode api = json(get("/api/v1/openapi.json"));
     api.get("paths")
         .properties()
-        .forEach(
-            path -> {
-              String real = path.getKey().replace("{world}", "described").replace("{rank}", "0");
-              JsonNode content = content(path.getValue().get("get"), "200");
-              if (content.has("application/json")) {
-                HttpResponse<String> response = get(real);
-                assertThat(response.statusCode()).as(real).isEqualTo(200);
-                assertValid(api, content, response);
-              } else {
-                assertThat(content.fieldNames().next()).as(real).startsWith("text/");
-              }
-            });
+        .forEach(path -> {
+          String real = path.getKey().replace("{world}", "described").replace("{rank}", "0");
+          JsonNode content = content(path.getValue().get("get"), "200");
+          if (content.has("application/json")) {
+            HttpResponse<String> response = get(real);
+            assertThat(response.statusCode()).as(real).isEqualTo(200);
+            assertValid(api, content, response);
+          } else {
+            assertThat(content.fieldNames().next()).as(real).startsWith("text/");
+          }
+        });
 
     Waiting.get(world.stop());
     for (String path : List.of("", "/overview", "/ranks")) {
@@ -142,13 +141,12 @@ class ApiTest extends HttpTest {
 
     Waiting.get(world.stop());
 
-    Waiting.untilAsserted(
-        () -> {
-          JsonNode timeline = json(get(path(world, "/timeline")));
-          assertThat(timeline.findValuesAsText("kind")).contains("WORLD", "START");
-          assertThat(timeline.at("/series/memory/total")).anyMatch(total -> total.asLong() > 0);
-          assertThat(json(get(path(world, "/usage"))).at("/measures/memory")).hasSize(2);
-        });
+    Waiting.untilAsserted(() -> {
+      JsonNode timeline = json(get(path(world, "/timeline")));
+      assertThat(timeline.findValuesAsText("kind")).contains("WORLD", "START");
+      assertThat(timeline.at("/series/memory/total")).anyMatch(total -> total.asLong() > 0);
+      assertThat(json(get(path(world, "/usage"))).at("/measures/memory")).hasSize(2);
+    });
   }
 
   private static String path(World world, String rest) {

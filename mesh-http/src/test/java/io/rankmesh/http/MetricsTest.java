@@ -58,17 +58,15 @@ class MetricsTest extends HttpTest {
             WorldSpec.named("counted").withShape("slot=2").withProcsPerHost(2).withRespawn());
     mesh.kill(world, 1);
 
-    Waiting.untilAsserted(
-        () ->
-            assertThat(get("/metrics").body())
-                .contains("mesh_rank_restarts_total{world=\"counted\"} 1.0\n")
-                .contains("mesh_world_ranks{state=\"ALIVE\",world=\"counted\"} 2.0\n")
-                .containsPattern(
-                    "mesh_rank_exits_total\\{cause=\"[A-Z_]+\",world=\"counted\"} 1.0\n")
-                .contains("mesh_rank_exits_total{cause=\"NOT_STARTED\",world=\"counted\"} 0.0\n")
-                .contains("mesh_control_plane_up 1.0\n", "mesh_hosts{state=\"USED\"} 1.0\n")
-                .containsPattern("mesh_control_plane_epoch [1-9]")
-                .contains("mesh_envelopes_total{result=\"delivered\"}", "mesh_envelopes_waiting "));
+    Waiting.untilAsserted(() ->
+        assertThat(get("/metrics").body())
+            .contains("mesh_rank_restarts_total{world=\"counted\"} 1.0\n")
+            .contains("mesh_world_ranks{state=\"ALIVE\",world=\"counted\"} 2.0\n")
+            .containsPattern("mesh_rank_exits_total\\{cause=\"[A-Z_]+\",world=\"counted\"} 1.0\n")
+            .contains("mesh_rank_exits_total{cause=\"NOT_STARTED\",world=\"counted\"} 0.0\n")
+            .contains("mesh_control_plane_up 1.0\n", "mesh_hosts{state=\"USED\"} 1.0\n")
+            .containsPattern("mesh_control_plane_epoch [1-9]")
+            .contains("mesh_envelopes_total{result=\"delivered\"}", "mesh_envelopes_waiting "));
   }
 
   @Test
@@ -146,10 +144,9 @@ class MetricsTest extends HttpTest {
     mesh.world("slot=1");
     String description = get("/api/v1/openapi.json").body();
 
-    Waiting.untilAsserted(
-        () ->
-            assertThat(names("# TYPE (\\w+)", get("/metrics").body()))
-                .isEqualTo(names("`(mesh_\\w+)", description)));
+    Waiting.untilAsserted(() ->
+        assertThat(names("# TYPE (\\w+)", get("/metrics").body()))
+            .isEqualTo(names("`(mesh_\\w+)", description)));
   }
 
   private static Set<String> names(String pattern, String text) {

@@ -62,10 +62,8 @@ class MountedRouteTest {
 
     assertThat(Pattern.compile("(?:href|src)=\"(.*?)\"").matcher(html).results())
         .isNotEmpty()
-        .allSatisfy(
-            link ->
-                assertThat(send(anonymous(page.resolve(link.group(1)))).statusCode())
-                    .isEqualTo(200));
+        .allSatisfy(link ->
+            assertThat(send(anonymous(page.resolve(link.group(1)))).statusCode()).isEqualTo(200));
   }
 
   @Test

@@ -98,11 +98,8 @@ class PageTest extends HttpTest {
   private void see(String selector, String text) {
     String script =
         "return [...document.querySelectorAll(arguments[0])].map((one) => one.textContent).join()";
-    Waiting.untilAsserted(
-        () ->
-            assertThat((String) browser.executeScript(script, selector))
-                .as(selector)
-                .contains(text));
+    Waiting.untilAsserted(() ->
+        assertThat((String) browser.executeScript(script, selector)).as(selector).contains(text));
   }
 
   /** Clicks an element wherever it is, as the layout shifts while the page loads. */
@@ -344,10 +341,8 @@ class PageTest extends HttpTest {
         if os.environ["RANK"] == "1":
             sys.exit("bad record 4711")
         """);
-    Waiting.untilAsserted(
-        () ->
-            assertThat(json(get("/api/v1/worlds/train")).get("status").asText())
-                .isEqualTo("FAILED"));
+    Waiting.untilAsserted(() ->
+        assertThat(json(get("/api/v1/worlds/train")).get("status").asText()).isEqualTo("FAILED"));
     Waiting.get(mesh.mesh().stop(TRAIN));
     load();
 

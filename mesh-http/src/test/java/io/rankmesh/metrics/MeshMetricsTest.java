@@ -36,11 +36,10 @@ class MeshMetricsTest {
     MeshMetrics metrics = MeshMetrics.polling(Mesh.get(system), Duration.ofSeconds(15));
     metrics.bindTo(registry);
 
-    Waiting.untilAsserted(
-        () ->
-            assertThat(registry.find("mesh.control.plane.up").gauges())
-                .extracting(Gauge::value)
-                .containsExactly(1.0));
+    Waiting.untilAsserted(() ->
+        assertThat(registry.find("mesh.control.plane.up").gauges())
+            .extracting(Gauge::value)
+            .containsExactly(1.0));
     metrics.close();
     assertThat(registry.getMeters()).isEmpty();
   }
@@ -58,22 +57,20 @@ class MeshMetricsTest {
 
       mesh.kill(world, 1);
 
-      Waiting.untilAsserted(
-          () -> {
-            assertThat(registry.find("mesh.rank.restarts").tag("world", "bound").functionCounters())
-                .singleElement()
-                .satisfies(restarts -> assertThat(restarts.count()).isEqualTo(1));
-            assertThat(registry.find("mesh.world.ranks").tags("world", "bound").gauges())
-                .extracting(Gauge::value)
-                .containsExactly(2.0);
-          });
+      Waiting.untilAsserted(() -> {
+        assertThat(registry.find("mesh.rank.restarts").tag("world", "bound").functionCounters())
+            .singleElement()
+            .satisfies(restarts -> assertThat(restarts.count()).isEqualTo(1));
+        assertThat(registry.find("mesh.world.ranks").tags("world", "bound").gauges())
+            .extracting(Gauge::value)
+            .containsExactly(2.0);
+      });
 
       Waiting.get(world.stop());
 
-      Waiting.untilAsserted(
-          () ->
-              assertThat(registry.getMeters())
-                  .noneMatch(meter -> "bound".equals(meter.getId().getTag("world"))));
+      Waiting.untilAsserted(() ->
+          assertThat(registry.getMeters())
+              .noneMatch(meter -> "bound".equals(meter.getId().getTag("world"))));
     }
   }
 

@@ -69,10 +69,9 @@ public record StatusMesh(ValueMesh<Status> statuses, Optional<ServiceStatus> ser
     Map<String, Integer> counts = new LinkedHashMap<>();
     statuses.runs().stream()
         .sorted(Comparator.comparingInt(run -> run.value().stage()))
-        .forEach(
-            run ->
-                counts.merge(
-                    run.value().getClass().getSimpleName(), run.end() - run.start(), Integer::sum));
+        .forEach(run ->
+            counts.merge(
+                run.value().getClass().getSimpleName(), run.end() - run.start(), Integer::sum));
     return Collections.unmodifiableMap(counts);
   }
 

@@ -67,16 +67,15 @@ public record ServiceStatus(List<Shard> shards, List<ServiceNode> nodes) {
     Map<Integer, WaitReason> waits = waits(world.problems().others());
     List<Replica> ranks =
         IntStream.range(0, world.shape().size())
-            .mapToObj(
-                rank -> {
-                  Optional<ProcInfo> proc = Optional.ofNullable(procs.get(rank));
-                  return new Replica(
-                      rank,
-                      proc.map(MemberState::of).orElse(MemberState.MISSING),
-                      proc.map(ProcInfo::node),
-                      proc.map(ProcInfo::node).map(zones::get),
-                      Optional.ofNullable(waits.get(rank)));
-                })
+            .mapToObj(rank -> {
+              Optional<ProcInfo> proc = Optional.ofNullable(procs.get(rank));
+              return new Replica(
+                  rank,
+                  proc.map(MemberState::of).orElse(MemberState.MISSING),
+                  proc.map(ProcInfo::node),
+                  proc.map(ProcInfo::node).map(zones::get),
+                  Optional.ofNullable(waits.get(rank)));
+            })
             .toList();
     ServiceLayout layout = ServiceLayout.of(world.shape(), world.labels());
     return new ServiceStatus(

@@ -23,7 +23,8 @@ class StackTraceTest {
         \tat shop.Loader.size(Loader.java:88)
         \tat shop.Main.run(Main.java:10)
         \t... 1 more
-        bye""";
+        bye\
+        """;
 
     assertThat(StackTrace.find(output.lines().toList()).orElseThrow())
         .hasToString(
@@ -38,7 +39,8 @@ class StackTraceTest {
         """
         java.lang.IllegalArgumentException: no creator
         \tat com.fasterxml.jackson.databind.ObjectMapper.readValue(ObjectMapper.java:1)
-        \tat shop.Loader.size(Loader.java:88)""";
+        \tat shop.Loader.size(Loader.java:88)\
+        """;
 
     assertThat(StackTrace.find(trace.lines().toList()).orElseThrow().frame())
         .contains("shop.Loader.size(Loader.java:88)");
@@ -107,7 +109,8 @@ class StackTraceTest {
         [rank3]:     ^^^^^^^^^^^^^^^^
         [rank3]:   File "/usr/lib/python3.11/json/__init__.py", line 346, in loads
         [rank3]:     return _default_decoder.decode(s)
-        [rank3]: json.decoder.JSONDecodeError: Expecting value: line 1 column 1 (char 0)""";
+        [rank3]: json.decoder.JSONDecodeError: Expecting value: line 1 column 1 (char 0)\
+        """;
 
     assertThat(StackTrace.find(output.lines().toList()).orElseThrow())
         .hasToString(

@@ -28,10 +28,9 @@ class EpochTest {
   void fencesEachCommandToAHost() {
     assertThat(HostMessage.class.getPermittedSubclasses())
         .filteredOn(type -> type != HostMessage.ProcReady.class) // sent by a proc
-        .filteredOn(
-            type ->
-                Arrays.stream(type.getRecordComponents())
-                    .anyMatch(field -> field.getType() == Epoch.class))
+        .filteredOn(type ->
+            Arrays.stream(type.getRecordComponents())
+                .anyMatch(field -> field.getType() == Epoch.class))
         .isNotEmpty()
         .allMatch(OfEpoch.class::isAssignableFrom);
   }

@@ -44,11 +44,8 @@ public final class Documentation {
     List<String> tested = Stream.of(sources).map(source -> unindented(read(source))).toList();
     assertThat(blocks)
         .isNotEmpty()
-        .allSatisfy(
-            block ->
-                assertThat(tested)
-                    .as(block)
-                    .anyMatch(source -> source.contains(unindented(block))));
+        .allSatisfy(block ->
+            assertThat(tested).as(block).anyMatch(source -> source.contains(unindented(block))));
   }
 
   private static String unindented(String code) {

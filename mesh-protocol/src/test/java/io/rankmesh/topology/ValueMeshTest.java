@@ -89,11 +89,10 @@ class ValueMeshTest {
     List<Integer> seen = new ArrayList<>();
 
     ValueMesh<Boolean> mapped =
-        mesh.map(
-            value -> {
-              seen.add(value);
-              return value < 4;
-            });
+        mesh.map(value -> {
+          seen.add(value);
+          return value < 4;
+        });
 
     assertThat(seen).containsExactly(0, 1, 2, 3, 4, 5);
     assertThat(mapped.values()).containsExactly(true, true, true, true, false, false);

@@ -153,13 +153,11 @@ public final class SystemActor {
 
   private static Behavior<ControlPlaneCommand> epoch(
       ControlPlaneSetup setup, ActorRef<EpochSupervisor.Poisoned> supervisor) {
-    return Behaviors.setup(
-        context ->
-            Timers.withTimers(
-                timers ->
-                    Behaviors.withStash(
-                        setup.settings().waitingRequests(),
-                        waiting -> loading(context, timers, waiting, setup, supervisor))));
+    return Behaviors.setup(context ->
+        Timers.withTimers(timers ->
+            Behaviors.withStash(
+                setup.settings().waitingRequests(),
+                waiting -> loading(context, timers, waiting, setup, supervisor))));
   }
 
   private static Behavior<ControlPlaneCommand> loading(

@@ -250,22 +250,21 @@ final class TestPlane {
   }
 
   UpsertWorldReply createWorld(WorldId world, Recovery recovery, Optional<ProcAddress> owner) {
-    return createWorld(
-        caller ->
-            new SystemMessage.UpsertWorld(
-                new WorldRequest(
-                    WorldUid.random(),
-                    world,
-                    ranks(1),
-                    /* procsPerHost= */ 1,
-                    new Environment.Local(),
-                    Labels.none(),
-                    Labels.none(),
-                    recovery,
-                    ProcLifecycle.MANAGED_BY_SYSTEM,
-                    Duration.ofSeconds(2),
-                    owner),
-                caller));
+    return createWorld(caller ->
+        new SystemMessage.UpsertWorld(
+            new WorldRequest(
+                WorldUid.random(),
+                world,
+                ranks(1),
+                /* procsPerHost= */ 1,
+                new Environment.Local(),
+                Labels.none(),
+                Labels.none(),
+                recovery,
+                ProcLifecycle.MANAGED_BY_SYSTEM,
+                Duration.ofSeconds(2),
+                owner),
+            caller));
   }
 
   UpsertWorldReply createWorld(WorldId world, Shape shape) {

@@ -22,12 +22,11 @@ final class FailNext {
   private FailNext() {}
 
   private static Behavior<Params> create() {
-    return Behaviors.setup(
-        context -> {
-          RankFaults.around(
-                  Adapter.toClassic(context.getSelf()), Adapter.toClassic(context.getSystem()))
-              .failNext();
-          return Behaviors.empty();
-        });
+    return Behaviors.setup(context -> {
+      RankFaults.around(
+              Adapter.toClassic(context.getSelf()), Adapter.toClassic(context.getSystem()))
+          .failNext();
+      return Behaviors.empty();
+    });
   }
 }

@@ -155,16 +155,15 @@ final class LocalService<M> {
     CompletableFuture<Object> prepared = new CompletableFuture<>();
     Optional<Callable<?>> load =
         own.preparation()
-            .map(
-                preparation ->
-                    () -> {
-                      try {
-                        return preparation.load(own.shape().point(rank));
-                      } catch (Exception | Error e) {
-                        prepared.completeExceptionally(e);
-                        throw e;
-                      }
-                    });
+            .map(preparation ->
+                () -> {
+                  try {
+                    return preparation.load(own.shape().point(rank));
+                  } catch (Exception | Error e) {
+                    prepared.completeExceptionally(e);
+                    throw e;
+                  }
+                });
     // Each rank counts as a shard, because its replicas stand for different nodes.
     Preparations.Task task =
         preparations.start(
@@ -203,12 +202,11 @@ final class LocalService<M> {
   private CompletableFuture<Done> whenTerminated(ActorRef<?> agent, String name) {
     CompletableFuture<Done> terminated = new CompletableFuture<>();
     Behavior<Done> watcher =
-        Behaviors.setup(
-            context -> {
-              context.watchWith(agent, Done.getInstance());
-              return Behaviors.receiveMessage(
-                  done -> Behaviors.stopped(() -> terminated.complete(done)));
-            });
+        Behaviors.setup(context -> {
+          context.watchWith(agent, Done.getInstance());
+          return Behaviors.receiveMessage(
+              done -> Behaviors.stopped(() -> terminated.complete(done)));
+        });
     system.systemActorOf(watcher, name, MeshProps.DEFAULT);
     return terminated;
   }

@@ -29,16 +29,15 @@ final class Batcher {
 
   static Behavior<Command> batching(List<String> database) {
     List<String> batch = new ArrayList<>();
-    return Behaviors.receiveMessage(
-        message -> {
-          if (message instanceof Add add) {
-            batch.add(add.row());
-          }
-          if (batch.size() == 100 || message instanceof Stop) {
-            database.addAll(batch);
-            batch.clear();
-          }
-          return message instanceof Stop ? Behaviors.stopped() : Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      if (message instanceof Add add) {
+        batch.add(add.row());
+      }
+      if (batch.size() == 100 || message instanceof Stop) {
+        database.addAll(batch);
+        batch.clear();
+      }
+      return message instanceof Stop ? Behaviors.stopped() : Behaviors.same();
+    });
   }
 }

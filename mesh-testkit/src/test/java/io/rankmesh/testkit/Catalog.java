@@ -30,11 +30,10 @@ final class Catalog {
 
   static Behavior<Add> member(SpawnContext spawn, Part part) {
     part.catchUp(); // reads what the previous member has written since the preparation
-    return Behaviors.receiveMessage(
-        add -> {
-          add.replyTo().tell(part.store(add.item()));
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(add -> {
+      add.replyTo().tell(part.store(add.item()));
+      return Behaviors.same();
+    });
   }
 
   /** The items of one rank. */

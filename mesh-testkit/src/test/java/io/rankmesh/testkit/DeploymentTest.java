@@ -66,11 +66,10 @@ class DeploymentTest {
     assertThat(Index.fill(index, List.of("b", "c"), mesh.system())).isEqualTo(4);
     World service = mesh.mesh().world(new WorldId("index")).join();
     mesh.kill(service, 0);
-    Waiting.untilAsserted(
-        () -> {
-          var recount = index.ask(Integer.class, Index.Count::new).reduce(0, Integer::sum);
-          assertThat(recount).succeedsWithin(Waiting.LIMIT).returns(4, Reduced::valueOrThrow);
-        });
+    Waiting.untilAsserted(() -> {
+      var recount = index.ask(Integer.class, Index.Count::new).reduce(0, Integer::sum);
+      assertThat(recount).succeedsWithin(Waiting.LIMIT).returns(4, Reduced::valueOrThrow);
+    });
 
     assertThat(before).hasSize(3).allMatch(node -> node.whenTerminated().isCompleted());
     assertThat(mesh.nodes())

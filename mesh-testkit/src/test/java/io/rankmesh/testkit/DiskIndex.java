@@ -72,10 +72,9 @@ final class DiskIndex {
   }
 
   private static Behavior<Query> member(SpawnContext spawn, String data) {
-    return Behaviors.receiveMessage(
-        query -> {
-          query.replyTo().tell(data);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(query -> {
+      query.replyTo().tell(data);
+      return Behaviors.same();
+    });
   }
 }

@@ -37,17 +37,15 @@ final class Index {
   static Behavior<Command> member(SpawnContext spawn, Set<String> database) {
     Set<String> ids = new HashSet<>(database);
     ids.removeIf(id -> spawn.shape().rankOfKey(id) != spawn.rank());
-    return Behaviors.receiveMessage(
-        message -> {
-          if (message instanceof Put put) {
-            database.add(put.id());
-            put.replyTo()
-                .tell(ids.add(put.id()) ? StatusReply.ack() : StatusReply.error("duplicate"));
-          } else if (message instanceof Count count) {
-            count.replyTo().tell(ids.size());
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      if (message instanceof Put put) {
+        database.add(put.id());
+        put.replyTo().tell(ids.add(put.id()) ? StatusReply.ack() : StatusReply.error("duplicate"));
+      } else if (message instanceof Count count) {
+        count.replyTo().tell(ids.size());
+      }
+      return Behaviors.same();
+    });
   }
 
   /** Adds the id "a" and these ids, and returns the size of the index. */

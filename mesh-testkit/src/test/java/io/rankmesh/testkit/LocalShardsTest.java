@@ -83,10 +83,9 @@ class LocalShardsTest {
   }
 
   private void awaitHealth(ShardHealth health) {
-    Waiting.untilAsserted(
-        () ->
-            assertThat(get(handles.get("a").status()).service().map(ServiceStatus::health))
-                .contains(health));
+    Waiting.untilAsserted(() ->
+        assertThat(get(handles.get("a").status()).service().map(ServiceStatus::health))
+            .contains(health));
   }
 
   private Ask<String> ask() {

@@ -31,23 +31,20 @@ final class PooledIndex {
   }
 
   static Behavior<Query> member(ToIntFunction<String> search, Executor pool) {
-    return Behaviors.receiveMessage(
-        query -> {
-          CompletableFuture.supplyAsync(() -> search.applyAsInt(query.word()), pool)
-              .<StatusReply<Integer>>handle(
-                  (hits, error) ->
-                      error == null ? StatusReply.success(hits) : StatusReply.error(error))
-              .thenAccept(query.replyTo()::tell);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(query -> {
+      CompletableFuture.supplyAsync(() -> search.applyAsInt(query.word()), pool)
+          .<StatusReply<Integer>>handle(
+              (hits, error) -> error == null ? StatusReply.success(hits) : StatusReply.error(error))
+          .thenAccept(query.replyTo()::tell);
+      return Behaviors.same();
+    });
   }
 
   /** Returns whether a shard has skipped a query, so that its client should back off. */
   static boolean isOverloaded(Gathered<Integer> result) {
     return result.replies().values().stream()
-        .anyMatch(
-            reply ->
-                reply instanceof Reply.Failure<Integer> failure
-                    && failure.cause() instanceof FailureCause.Overloaded);
+        .anyMatch(reply ->
+            reply instanceof Reply.Failure<Integer> failure
+                && failure.cause() instanceof FailureCause.Overloaded);
   }
 }

@@ -165,15 +165,14 @@ class PreparedServiceTest {
               throw new IOException("disk full");
             });
 
-    Waiting.untilAsserted(
-        () ->
-            assertThat(
-                    get(mesh.mesh().snapshot(SnapshotFilter.all()))
-                        .worlds()
-                        .get(0)
-                        .problems()
-                        .toString())
-                .contains("disk full"));
+    Waiting.untilAsserted(() ->
+        assertThat(
+                get(mesh.mesh().snapshot(SnapshotFilter.all()))
+                    .worlds()
+                    .get(0)
+                    .problems()
+                    .toString())
+            .contains("disk full"));
     assertThat(get(ask(index))).isEqualTo("old");
     assertThat(Mesh.get(broken).isReady()).isFalse();
     mesh.leave(broken);

@@ -40,11 +40,10 @@ final class ReplicatedCatalog {
 
   static Behavior<Command> replica(SpawnContext spawn, Copy copy) {
     copy.catchUp();
-    return Behaviors.withTimers(
-        timers -> {
-          timers.startTimerWithFixedDelay(new Poll(), Duration.ofMillis(200));
-          return Behaviors.receiveMessage(command -> handle(command, copy));
-        });
+    return Behaviors.withTimers(timers -> {
+      timers.startTimerWithFixedDelay(new Poll(), Duration.ofMillis(200));
+      return Behaviors.receiveMessage(command -> handle(command, copy));
+    });
   }
 
   static Behavior<Command> handle(Command command, Copy copy) {

@@ -66,21 +66,20 @@ class ServiceTest {
     List<String> notes =
         handled.computeIfAbsent(
             spawn.rank(), rank -> Collections.synchronizedList(new ArrayList<>()));
-    return Behaviors.receiveMessage(
-        message -> {
-          if (message instanceof Where where) {
-            where.replyTo().tell(version);
-            return Behaviors.same();
-          } else if (message instanceof Save save) {
-            notes.add(save.text());
-            save.replyTo().tell(save.text());
-            return Behaviors.same();
-          } else if (message instanceof Note note) {
-            notes.add(note.text());
-            return note.text().equals("stop") ? Behaviors.stopped() : Behaviors.same();
-          }
-          throw new IllegalStateException("out of order");
-        });
+    return Behaviors.receiveMessage(message -> {
+      if (message instanceof Where where) {
+        where.replyTo().tell(version);
+        return Behaviors.same();
+      } else if (message instanceof Save save) {
+        notes.add(save.text());
+        save.replyTo().tell(save.text());
+        return Behaviors.same();
+      } else if (message instanceof Note note) {
+        notes.add(note.text());
+        return note.text().equals("stop") ? Behaviors.stopped() : Behaviors.same();
+      }
+      throw new IllegalStateException("out of order");
+    });
   }
 
   private ActorMesh<Command> declare(ActorSystem<?> node, String name, String version) {
@@ -140,15 +139,12 @@ class ServiceTest {
 
     assertThat(versions(first)).containsExactly("1");
     assertThat(handled.get(0)).containsExactly("stop", "again");
-    Waiting.untilAsserted(
-        () -> {
-          WorldSnapshot world =
-              get(mesh.mesh().snapshot(SnapshotFilter.world(new WorldId("sturdy"))))
-                  .worlds()
-                  .get(0);
-          assertThat(world.procs().get(0).failedActors()).hasSize(1);
-          assertThat(world.status()).isEqualTo(new WorldStatus.Live());
-        });
+    Waiting.untilAsserted(() -> {
+      WorldSnapshot world =
+          get(mesh.mesh().snapshot(SnapshotFilter.world(new WorldId("sturdy")))).worlds().get(0);
+      assertThat(world.procs().get(0).failedActors()).hasSize(1);
+      assertThat(world.status()).isEqualTo(new WorldStatus.Live());
+    });
   }
 
   @Test
@@ -263,11 +259,10 @@ class ServiceTest {
               Command.class,
               Where.class,
               (spawn, report) ->
-                  Behaviors.<Command>receiveMessage(
-                      stop -> {
-                        report.replyTo().tell(((Note) stop).text());
-                        return Behaviors.stopped();
-                      }))
+                  Behaviors.<Command>receiveMessage(stop -> {
+                    report.replyTo().tell(((Note) stop).text());
+                    return Behaviors.stopped();
+                  }))
           .withStopMessage(new Note("flushed"));
 
   @Test

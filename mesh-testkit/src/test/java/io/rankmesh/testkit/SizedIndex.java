@@ -28,10 +28,9 @@ final class SizedIndex {
   }
 
   private static Behavior<Command> member(SpawnContext spawn, Shard shard) {
-    return Behaviors.receiveMessage(
-        command -> {
-          command.replyTo().tell(shard.number());
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(command -> {
+      command.replyTo().tell(shard.number());
+      return Behaviors.same();
+    });
   }
 }

@@ -138,14 +138,12 @@ class SizedServiceTest {
 
     join(60, "b");
 
-    Waiting.untilAsserted(
-        () ->
-            assertThat(await(first, ShardHealth.COMPLETE).shards())
-                .allSatisfy(
-                    shard ->
-                        assertThat(shard.replicas())
-                            .map(replica -> replica.zone().orElse(""))
-                            .containsExactlyInAnyOrder("a", "b")));
+    Waiting.untilAsserted(() ->
+        assertThat(await(first, ShardHealth.COMPLETE).shards())
+            .allSatisfy(shard ->
+                assertThat(shard.replicas())
+                    .map(replica -> replica.zone().orElse(""))
+                    .containsExactlyInAnyOrder("a", "b")));
   }
 
   @Test
@@ -153,9 +151,8 @@ class SizedServiceTest {
   void aRankThatFitsNowhereIsAnError() {
     Node small = join(9, "a");
 
-    assertThatThrownBy(
-            () ->
-                get(small.index.at(0).ask(Integer.class, Command::new).withTimeout(FOR_EVER).one()))
+    assertThatThrownBy(() ->
+            get(small.index.at(0).ask(Integer.class, Command::new).withTimeout(FOR_EVER).one()))
         .hasMessageContaining("whole capacity");
     assertThat(await(small, ShardHealth.DOWN).nodes())
         .singleElement()
@@ -170,10 +167,9 @@ class SizedServiceTest {
     await(first, ShardHealth.UNDER_REPLICATED);
     Node second = join(60, "b");
     Node third = join(60, "c");
-    Waiting.untilAsserted(
-        () ->
-            assertThat(await(first, ShardHealth.COMPLETE).nodes())
-                .allMatch(node -> node.usedBytes() == 40L << 30));
+    Waiting.untilAsserted(() ->
+        assertThat(await(first, ShardHealth.COMPLETE).nodes())
+            .allMatch(node -> node.usedBytes() == 40L << 30));
     failsNextLoad.set(true);
 
     mesh.leave(third.system);

@@ -18,12 +18,11 @@ public final class Tally {
   public record Add(long number, ActorRef<Long> replyTo) implements MeshSerializable {}
 
   static Behavior<Add> create(SpawnContext where, Params params) {
-    return Behaviors.receiveMessage(
-        add -> {
-          int position = where.currentCast().map(CastPoint::rank).orElse(0);
-          long total = params.total() + add.number() * (1 + position);
-          add.replyTo().tell(total);
-          return create(where, new Params(total));
-        });
+    return Behaviors.receiveMessage(add -> {
+      int position = where.currentCast().map(CastPoint::rank).orElse(0);
+      long total = params.total() + add.number() * (1 + position);
+      add.replyTo().tell(total);
+      return create(where, new Params(total));
+    });
   }
 }

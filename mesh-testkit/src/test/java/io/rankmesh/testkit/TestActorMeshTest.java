@@ -45,14 +45,13 @@ class TestActorMeshTest {
 
   /** Replies with its rank, and throws at an empty word. */
   private static Behavior<Count> member(SpawnContext spawn) {
-    return Behaviors.receiveMessage(
-        count -> {
-          if (count.word().isEmpty()) {
-            throw new IllegalArgumentException("no word");
-          }
-          count.replyTo().tell(spawn.rank());
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(count -> {
+      if (count.word().isEmpty()) {
+        throw new IllegalArgumentException("no word");
+      }
+      count.replyTo().tell(spawn.rank());
+      return Behaviors.same();
+    });
   }
 
   private TestActorMesh<Count> members(String shape) {

@@ -102,11 +102,10 @@ class TestMeshTest {
         .isThrownBy(() -> mesh.pause(world, 2))
         .withMessageContaining("[2] does not exist in world");
     mesh.kill(world, 1);
-    Waiting.untilAsserted(
-        () ->
-            assertThatIllegalStateException()
-                .isThrownBy(() -> mesh.kill(world, 1))
-                .withMessageEndingWith("[1] has exited"));
+    Waiting.untilAsserted(() ->
+        assertThatIllegalStateException()
+            .isThrownBy(() -> mesh.kill(world, 1))
+            .withMessageEndingWith("[1] has exited"));
   }
 
   @Nested

@@ -53,12 +53,11 @@ final class CgMatrix {
       double weight = Math.pow(RECIPROCAL_CONDITION, (double) i / problem.order());
       Map<Integer, Double> vector = randomVector(problem, random);
       vector.put(i, 0.5);
-      vector.forEach(
-          (row, value) -> {
-            if (from <= row && row < to) {
-              terms.get(row - from).add(new Term(weight * value, vector));
-            }
-          });
+      vector.forEach((row, value) -> {
+        if (from <= row && row < to) {
+          terms.get(row - from).add(new Term(weight * value, vector));
+        }
+      });
     }
     return new CgMatrix(
         IntStream.range(from, to).mapToObj(i -> row(problem, i, terms.get(i - from))).toList());

@@ -177,7 +177,8 @@ public final class WordCount implements Callable<Integer> {
 
             text files: %d, bytes: %d; skipped binary files: %d, links and special files: %d
             live %.2f s, job %.2f s
-            RESULT words=%d distinct=%d ranks=%d hosts=%d"""
+            RESULT words=%d distinct=%d ranks=%d hosts=%d\
+            """
                 .formatted(
                     result.files(),
                     result.bytes(),

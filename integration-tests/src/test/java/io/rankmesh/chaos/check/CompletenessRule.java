@@ -60,12 +60,11 @@ final class CompletenessRule implements Rule {
     long end = history.instances().stream().mapToLong(i -> i.lastAct().nanos()).max().orElse(0);
     return history.stories().stream()
         .filter(MessageFacts::isOpen)
-        .filter(
-            story ->
-                history
-                    .instance(story.message().senderInstance())
-                    .filter(sender -> end - sender.lastAct().nanos() < bounds.silence().toNanos())
-                    .isPresent())
+        .filter(story ->
+            history
+                .instance(story.message().senderInstance())
+                .filter(sender -> end - sender.lastAct().nanos() < bounds.silence().toNanos())
+                .isPresent())
         .count();
   }
 

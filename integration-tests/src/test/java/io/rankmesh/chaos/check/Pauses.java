@@ -17,11 +17,10 @@ final class Pauses {
   /** Returns whether the process of this fact had only just resumed. */
   boolean excuse(Entry act) {
     return ends.stream()
-        .anyMatch(
-            end ->
-                end.fact() instanceof Fact.Resumed resumed
-                    && resumed.pid() == act.pid()
-                    && end.nanos() - resumed.signalNanos() <= act.nanos()
-                    && act.nanos() <= end.nanos() + momentNanos);
+        .anyMatch(end ->
+            end.fact() instanceof Fact.Resumed resumed
+                && resumed.pid() == act.pid()
+                && end.nanos() - resumed.signalNanos() <= act.nanos()
+                && act.nanos() <= end.nanos() + momentNanos);
   }
 }

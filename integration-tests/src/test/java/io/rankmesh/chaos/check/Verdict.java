@@ -30,12 +30,11 @@ public record Verdict(Counts counts, List<Violation> violations) {
         text.append("\n").append(violation);
       }
     }
-    shown.forEach(
-        (promise, count) -> {
-          if (count > TOLD_OF_A_KIND) {
-            text.append("\n... ").append(count).append(" times: ").append(promise.breach());
-          }
-        });
+    shown.forEach((promise, count) -> {
+      if (count > TOLD_OF_A_KIND) {
+        text.append("\n... ").append(count).append(" times: ").append(promise.breach());
+      }
+    });
     return text.append(passed() ? "\nPASSED" : "\nFAILED").toString();
   }
 }

@@ -112,11 +112,10 @@ public final class FaultInjector {
     // A paused machine runs no process. A rank that ran there without its guard would keep running.
     Optional.ofNullable(stopped.remove(fault))
         .filter(pid -> paused.stream().flatMap(this::processesOf).noneMatch(pid::equals))
-        .ifPresent(
-            pid ->
-                resume(
-                    fault instanceof Fault.PauseNode ? List.of(pid) : List.of(),
-                    () -> signal("CONT", pid)));
+        .ifPresent(pid ->
+            resume(
+                fault instanceof Fault.PauseNode ? List.of(pid) : List.of(),
+                () -> signal("CONT", pid)));
     if (fault instanceof Fault.PauseMachine pause) {
       resume(pause.machine());
     } else if (fault instanceof Fault.PauseAll) {

@@ -147,11 +147,10 @@ class ScheduleGeneratorTest {
   @Test
   void endsEveryFaultInTime() {
     assertThat(schedules())
-        .allSatisfy(
-            schedule ->
-                assertThat(schedule.steps())
-                    .hasSizeGreaterThan(5)
-                    .allMatch(step -> step.end().compareTo(LENGTH) <= 0));
+        .allSatisfy(schedule ->
+            assertThat(schedule.steps())
+                .hasSizeGreaterThan(5)
+                .allMatch(step -> step.end().compareTo(LENGTH) <= 0));
   }
 
   @Test
@@ -191,20 +190,18 @@ class ScheduleGeneratorTest {
 
   @Test
   void mostShortRunsPauseAHostUntilItsRanksAreReplaced() {
-    assertMostSchedulesHave(
-        step ->
-            step.fault() instanceof Fault.PauseNode pause
-                && pause.machine().role() == Machine.Role.HOST
-                && step.length().toSeconds() > 30);
+    assertMostSchedulesHave(step ->
+        step.fault() instanceof Fault.PauseNode pause
+            && pause.machine().role() == Machine.Role.HOST
+            && step.length().toSeconds() > 30);
   }
 
   @Test
   void mostShortRunsPutAControlPlaneNodeBehindAFirewallUntilItIsRemoved() {
-    assertMostSchedulesHave(
-        step ->
-            step.fault() instanceof Fault.Firewall
-                && hurtsSystem(step)
-                && step.length().toSeconds() > 12);
+    assertMostSchedulesHave(step ->
+        step.fault() instanceof Fault.Firewall
+            && hurtsSystem(step)
+            && step.length().toSeconds() > 12);
   }
 
   @Test

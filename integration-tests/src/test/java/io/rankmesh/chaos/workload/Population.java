@@ -86,11 +86,10 @@ final class Population {
         world.procs().stream().map(ProcInfo::incarnation).collect(Collectors.toSet());
     if (world.status() instanceof WorldStatus.Live && !lives.equals(castTo.get(world.world()))) {
       await("handle of a world", mesh.world(world.world()))
-          .ifPresent(
-              found -> {
-                casting.to(found);
-                castTo.put(world.world(), new HashSet<>(lives));
-              });
+          .ifPresent(found -> {
+            casting.to(found);
+            castTo.put(world.world(), new HashSet<>(lives));
+          });
     }
   }
 
@@ -142,14 +141,13 @@ final class Population {
     snapshot.stream()
         .flatMap(system -> system.worlds().stream())
         .flatMap(world -> world.procs().stream())
-        .forEach(
-            proc ->
-                log.add(
-                    new Fact.Known(
-                        proc.proc().toString(),
-                        proc.incarnation().number(),
-                        proc.incarnation().nodeUid(),
-                        isAlive(proc))));
+        .forEach(proc ->
+            log.add(
+                new Fact.Known(
+                    proc.proc().toString(),
+                    proc.incarnation().number(),
+                    proc.incarnation().nodeUid(),
+                    isAlive(proc))));
     return snapshot.isPresent();
   }
 

@@ -72,13 +72,11 @@ final class Recorder {
   }
 
   static Behavior<Message> create(SpawnContext where, Params params) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> {
-                  timers.startTimerWithFixedDelay(new Beat(), BEAT);
-                  return new Recorder(context, where).running();
-                }));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> {
+          timers.startTimerWithFixedDelay(new Beat(), BEAT);
+          return new Recorder(context, where).running();
+        }));
   }
 
   /**

@@ -77,11 +77,10 @@ record StaleHandles(Mesh mesh) implements Activity {
     if (where.incarnation() >= params.forbiddenStart()) {
       record(where.proc().world(), "spawn", true);
     }
-    return Behaviors.receiveMessage(
-        visit -> {
-          record(where.proc().world(), "cast", true);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(visit -> {
+      record(where.proc().world(), "cast", true);
+      return Behaviors.same();
+    });
   }
 
   private static void record(WorldId world, String operation, boolean reachedSuccessor) {

@@ -188,10 +188,9 @@ class CommandsIT {
 
       assertThat(create.awaitExit()).isEqualTo(Signal.INT.exitCode());
       assertThat(create.stderr().lines())
-          .anyMatch(
-              line ->
-                  line.startsWith(
-                      "interrupted; the creation of world half continues: see `mesh world show half --seed "));
+          .anyMatch(line ->
+              line.startsWith(
+                  "interrupted; the creation of world half continues: see `mesh world show half --seed "));
     }
     assertThat(mesh.run("world", "show", "half").stdout())
         .anyMatch(line -> line.startsWith("half[1]  waiting for a host"));
@@ -241,9 +240,8 @@ class CommandsIT {
     assertThat(failed.exitCode()).isEqualTo(1);
     assertThat(failed.stdout()).isEmpty();
     assertThat(failed.stderr())
-        .anyMatch(
-            line ->
-                line.startsWith("mesh world create: world dies: proc dies[0] exited with code 3"));
+        .anyMatch(line ->
+            line.startsWith("mesh world create: world dies: proc dies[0] exited with code 3"));
 
     Ran all = mesh.run("logs", "dies[0]");
     assertThat(all.exitCode()).isZero();

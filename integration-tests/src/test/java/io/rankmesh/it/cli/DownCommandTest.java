@@ -56,11 +56,10 @@ class DownCommandTest {
     String control = start(MeshRoles.SYSTEM);
     String other = start(MeshRoles.HOST);
     Cluster cluster = Cluster.get(nodes.get(0));
-    Waiting.untilAsserted(
-        () ->
-            assertThat(cluster.state().getMembers())
-                .filteredOn(member -> member.status() == MemberStatus.up())
-                .hasSize(3));
+    Waiting.untilAsserted(() ->
+        assertThat(cluster.state().getMembers())
+            .filteredOn(member -> member.status() == MemberStatus.up())
+            .hasSize(3));
     nodes.subList(1, 3).forEach(ActorSystem::terminate);
     Waiting.untilAsserted(() -> assertThat(cluster.state().getUnreachable()).hasSize(2));
 
@@ -78,11 +77,10 @@ class DownCommandTest {
     String hostAndPort = control.substring(control.indexOf('@') + 1);
     assertThat(RunningMesh.runAt(host, "down", hostAndPort, "--seed", control).succeeds().stdout())
         .startsWith("downed " + hostAndPort);
-    Waiting.untilAsserted(
-        () ->
-            assertThat(cluster.state().getMembers())
-                .extracting(Member::address)
-                .containsExactly(cluster.selfAddress()));
+    Waiting.untilAsserted(() ->
+        assertThat(cluster.state().getMembers())
+            .extracting(Member::address)
+            .containsExactly(cluster.selfAddress()));
   }
 
   private String start(String role) {

@@ -87,10 +87,9 @@ class FinishedWorldsIT {
         "the removal of the killed host",
         () -> mesh.run("top", "--json").json().at("/hosts/count").asInt() == 1);
 
-    Waiting.untilAsserted(
-        () ->
-            assertThat(text("world", "show", "hello"))
-                .startsWith("world hello has finished: FAILED")
-                .contains("CAUSE  its driver exited with code 1"));
+    Waiting.untilAsserted(() ->
+        assertThat(text("world", "show", "hello"))
+            .startsWith("world hello has finished: FAILED")
+            .contains("CAUSE  its driver exited with code 1"));
   }
 }

@@ -68,11 +68,10 @@ class LauncherIT {
       assertThat(cache).isDirectoryNotContaining("glob:**.jsa");
 
       Files.createFile(gate);
-      Waiting.untilAsserted(
-          () ->
-              assertThat(cache)
-                  .isDirectoryContaining("glob:**.jsa")
-                  .isDirectoryNotContaining("glob:**.part"));
+      Waiting.untilAsserted(() ->
+          assertThat(cache)
+              .isDirectoryContaining("glob:**.jsa")
+              .isDirectoryNotContaining("glob:**.part"));
     }
   }
 

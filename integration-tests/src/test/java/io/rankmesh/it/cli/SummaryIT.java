@@ -83,11 +83,9 @@ class SummaryIT {
 
       second.send(Signal.KILL);
 
-      Waiting.untilAsserted(
-          () ->
-              assertThat(mesh.run("world", "show").stdout())
-                  .anyMatch(
-                      line -> line.matches("  host " + host + " was lost with ranks (0-1|2-3)")));
+      Waiting.untilAsserted(() ->
+          assertThat(mesh.run("world", "show").stdout())
+              .anyMatch(line -> line.matches("  host " + host + " was lost with ranks (0-1|2-3)")));
       JsonNode world =
           new ObjectMapper().readTree(mesh.run("top", "--json").stdout().get(0)).at("/worlds/0");
       assertThat(world.get("hosts"))

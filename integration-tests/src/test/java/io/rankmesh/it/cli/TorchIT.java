@@ -124,10 +124,8 @@ class TorchIT {
         .filter(printed -> printed.endsWith("] | " + line))
         .flatMap(printed -> Stream.of(printed.replaceAll(".*\\[(.*)] .*", "$1").split(", ")))
         .map(run -> run.split("-"))
-        .flatMapToInt(
-            run ->
-                IntStream.rangeClosed(
-                    Integer.parseInt(run[0]), Integer.parseInt(run[run.length - 1])))
+        .flatMapToInt(run ->
+            IntStream.rangeClosed(Integer.parseInt(run[0]), Integer.parseInt(run[run.length - 1])))
         .sorted()
         .boxed()
         .toList();

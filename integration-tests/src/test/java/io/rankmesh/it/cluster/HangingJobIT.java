@@ -76,17 +76,15 @@ class HangingJobIT {
   }
 
   private static Behavior<Start> peer(SpawnContext spawn, String unused) {
-    return Behaviors.setup(
-        context -> {
-          AsyncCommunicator peers = AsyncCommunicator.open(context.getSystem(), spawn, "sums");
-          return Behaviors.receiveMessage(
-              start -> {
-                if (spawn.rank() != CULPRIT) {
-                  var ignored = peers.allReduce(new float[1000], Op.SUM);
-                }
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.setup(context -> {
+      AsyncCommunicator peers = AsyncCommunicator.open(context.getSystem(), spawn, "sums");
+      return Behaviors.receiveMessage(start -> {
+        if (spawn.rank() != CULPRIT) {
+          var ignored = peers.allReduce(new float[1000], Op.SUM);
+        }
+        return Behaviors.same();
+      });
+    });
   }
 
   /** Returns the report with T for each time. */
@@ -123,14 +121,13 @@ class HangingJobIT {
   @Test
   @DisplayName("actors wait in a collective although their handlers have returned")
   void namesAnIdleActor() {
-    Waiting.untilAsserted(
-        () ->
-            assertThat(entries(report("peers")))
-                .containsExactly(
-                    "1 rank   peers[2].peer: idle, last message Start T ago, has not entered "
-                        + ALL_REDUCE
-                        + ", collective 1",
-                    "3 ranks  peers[0-1, 3].peer: waiting for T in " + ALL_REDUCE + " for rank 2"));
+    Waiting.untilAsserted(() ->
+        assertThat(entries(report("peers")))
+            .containsExactly(
+                "1 rank   peers[2].peer: idle, last message Start T ago, has not entered "
+                    + ALL_REDUCE
+                    + ", collective 1",
+                "3 ranks  peers[0-1, 3].peer: waiting for T in " + ALL_REDUCE + " for rank 2"));
   }
 
   @Test
@@ -142,11 +139,10 @@ class HangingJobIT {
 
     mesh.pause(world, CULPRIT);
     try {
-      Waiting.untilAsserted(
-          () ->
-              assertThat(entries(report("jvm")).get(0))
-                  .startsWith("1 rank   jvm[2]: does not respond")
-                  .endsWith("has not entered " + ALL_REDUCE + ", collective 17"));
+      Waiting.untilAsserted(() ->
+          assertThat(entries(report("jvm")).get(0))
+              .startsWith("1 rank   jvm[2]: does not respond")
+              .endsWith("has not entered " + ALL_REDUCE + ", collective 17"));
     } finally {
       mesh.resume(world, CULPRIT);
     }

@@ -82,10 +82,9 @@ class LostMajorityIT {
     assertThat(running.get(HOST).awaitExit()).isEqualTo(1);
     assertThat(running.get(HOST).stderr().text()).contains("restored mesh");
     startHost();
-    Waiting.untilAsserted(
-        () ->
-            assertThat(RunningMesh.runAt(address(1), "world", "show", "w").stdout())
-                .contains("world w is LIVE"));
+    Waiting.untilAsserted(() ->
+        assertThat(RunningMesh.runAt(address(1), "world", "show", "w").stdout())
+            .contains("world w is LIVE"));
   }
 
   private void restore(String source, String store, int nodes) {

@@ -221,11 +221,9 @@ class MisbehavingActorsIT {
    * Repeats the command until its result contains all texts, whatever the widths of its columns.
    */
   private static void assertShows(List<String> texts, String... command) {
-    Waiting.untilAsserted(
-        () ->
-            assertThat(
-                    String.join("\n", mesh.run(command).succeeds().stdout())
-                        .replaceAll(" {2,}", "  "))
-                .contains(texts));
+    Waiting.untilAsserted(() ->
+        assertThat(
+                String.join("\n", mesh.run(command).succeeds().stdout()).replaceAll(" {2,}", "  "))
+            .contains(texts));
   }
 }

@@ -50,10 +50,9 @@ class NodeIT {
       watch.stdout().awaitLine("there are no worlds");
       mesh.run(WORLD).succeeds();
       mesh.host().awaitChild("ProcMain").destroyForcibly();
-      Waiting.untilAsserted(
-          () ->
-              assertThat(mesh.run("world", "show", "hand").succeeds().stdout())
-                  .anyMatch(line -> line.matches("hand\\[0] .* was killed by signal 9.*")));
+      Waiting.untilAsserted(() ->
+          assertThat(mesh.run("world", "show", "hand").succeeds().stdout())
+              .anyMatch(line -> line.matches("hand\\[0] .* was killed by signal 9.*")));
 
       MainInThisJvm.Ran ended = mesh.run("shutdown").succeeds();
 
@@ -141,10 +140,8 @@ class NodeIT {
               List<String> shown = mesh.run("world", "show", "w").stdout();
               return shown.contains("world w is LIVE")
                   && shown.stream()
-                      .anyMatch(
-                          line ->
-                              line.matches(
-                                  Pattern.quote(address.replaceFirst(".*@", "")) + " +0-1"));
+                      .anyMatch(line ->
+                          line.matches(Pattern.quote(address.replaceFirst(".*@", "")) + " +0-1"));
             });
       }
     }

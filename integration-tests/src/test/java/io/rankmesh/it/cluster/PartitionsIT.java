@@ -161,11 +161,10 @@ class PartitionsIT {
     awaitUp(host);
     Path writes = startWriter("leased", "respawn");
     for (String store : seeds) {
-      Waiting.untilAsserted(
-          () ->
-              assertThat(directory.resolve(store).resolve("members"))
-                  .content()
-                  .contains(lab.addressOf("h1")));
+      Waiting.untilAsserted(() ->
+          assertThat(directory.resolve(store).resolve("members"))
+              .content()
+              .contains(lab.addressOf("h1")));
     }
 
     crash(first.get(1), first.get(2));
@@ -231,10 +230,8 @@ class PartitionsIT {
   }
 
   private void awaitLive(String machine, String world) {
-    Waiting.untilAsserted(
-        () ->
-            assertThat(run(machine, "world", "show", world))
-                .contains("world " + world + " is LIVE"));
+    Waiting.untilAsserted(() ->
+        assertThat(run(machine, "world", "show", world)).contains("world " + world + " is LIVE"));
   }
 
   /** Starts a control plane node with the store of another machine. */

@@ -75,12 +75,11 @@ abstract class Application {
 
   Behavior<Command> behavior(Writer writer) {
     PersistenceId id = PersistenceId.of(getClass().getSimpleName(), writer.toString());
-    return Behaviors.setup(
-        context -> {
-          Observer observer = new Observer(context.getSystem().address());
-          observers.put(writer, observer);
-          return Behaviors.intercept(() -> observer, Writers.create(writer.kind(), id));
-        });
+    return Behaviors.setup(context -> {
+      Observer observer = new Observer(context.getSystem().address());
+      observers.put(writer, observer);
+      return Behaviors.intercept(() -> observer, Writers.create(writer.kind(), id));
+    });
   }
 
   /** Begins the joins or the leave that lead to this number of nodes. */
@@ -109,15 +108,14 @@ abstract class Application {
     while (nodes.size() > size) {
       get(nodes.remove(size).getWhenTerminated());
     }
-    Waiting.untilAsserted(
-        () -> {
-          WRITERS.forEach(this::awaitReply);
-          for (Kind kind : Kind.values()) {
-            assertThat(Stream.of(0, 1).map(rank -> observer(new Writer(kind, rank)).node))
-                .as("the nodes of %s", kind)
-                .hasSameElementsAs(nodes.stream().map(ActorSystem::address).toList());
-          }
-        });
+    Waiting.untilAsserted(() -> {
+      WRITERS.forEach(this::awaitReply);
+      for (Kind kind : Kind.values()) {
+        assertThat(Stream.of(0, 1).map(rank -> observer(new Writer(kind, rank)).node))
+            .as("the nodes of %s", kind)
+            .hasSameElementsAs(nodes.stream().map(ActorSystem::address).toList());
+      }
+    });
     WRITERS.forEach(writer -> get("a reply of " + writer, ask(writer, uniqueValue())));
   }
 

@@ -48,13 +48,12 @@ final class Load {
 
   /** Waits until each writer has buffered all of its writes, or is blocked in the first. */
   void awaitBacklog() {
-    sent.forEach(
-        (writer, values) -> {
-          List<String> expected = writer.kind().buffers() ? values : values.subList(0, 1);
-          Waiting.until(
-              "the backlog of " + writer,
-              () -> application.observer(writer).taken.containsAll(expected));
-        });
+    sent.forEach((writer, values) -> {
+      List<String> expected = writer.kind().buffers() ? values : values.subList(0, 1);
+      Waiting.until(
+          "the backlog of " + writer,
+          () -> application.observer(writer).taken.containsAll(expected));
+    });
   }
 
   /** Returns the asks by their values. */
@@ -66,11 +65,10 @@ final class Load {
   Map<Kind, Long> losses() {
     Set<String> stored = Set.copyOf(Database.values());
     Map<Kind, Long> losses = new EnumMap<>(Kind.class);
-    sent.forEach(
-        (writer, values) -> {
-          long lost = values.stream().filter(value -> !stored.contains(value)).count();
-          losses.merge(writer.kind(), lost, Long::sum);
-        });
+    sent.forEach((writer, values) -> {
+      long lost = values.stream().filter(value -> !stored.contains(value)).count();
+      losses.merge(writer.kind(), lost, Long::sum);
+    });
     return losses;
   }
 }

@@ -35,12 +35,11 @@ final class ShardedApplication extends Application {
 
   private Behavior<Command> create(Kind kind, EntityContext<Command> entity) {
     Writer writer = new Writer(kind, Integer.parseInt(entity.getEntityId()));
-    return Behaviors.setup(
-        context -> {
-          var passivate = new ClusterSharding.Passivate<>(context.getSelf());
-          passivations.put(writer, () -> entity.getShard().tell(passivate));
-          return behavior(writer);
-        });
+    return Behaviors.setup(context -> {
+      var passivate = new ClusterSharding.Passivate<>(context.getSelf());
+      passivations.put(writer, () -> entity.getShard().tell(passivate));
+      return behavior(writer);
+    });
   }
 
   @Override

@@ -128,62 +128,57 @@ final class Writers {
   }
 
   private static Behavior<Command> idle(StashBuffer<Command> stash) {
-    return Behaviors.receive(
-        (context, command) -> {
-          if (!(command instanceof Write write)) {
-            return Behaviors.stopped();
-          }
-          String value = write.checkedValue();
-          Executor pool = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
-          var result = CompletableFuture.runAsync(() -> Database.insert(value), pool);
-          context.pipeToSelf(result, (done, failure) -> new Inserted(result));
-          return inserting(write, stash);
-        });
+    return Behaviors.receive((context, command) -> {
+      if (!(command instanceof Write write)) {
+        return Behaviors.stopped();
+      }
+      String value = write.checkedValue();
+      Executor pool = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+      var result = CompletableFuture.runAsync(() -> Database.insert(value), pool);
+      context.pipeToSelf(result, (done, failure) -> new Inserted(result));
+      return inserting(write, stash);
+    });
   }
 
   private static Behavior<Command> inserting(Write write, StashBuffer<Command> stash) {
-    return Behaviors.receiveMessage(
-        command -> {
-          if (command instanceof Inserted inserted) {
-            inserted.result().join();
-            write.acknowledge();
-            return stash.unstashAll(idle(stash));
-          }
-          stash.stash(command);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(command -> {
+      if (command instanceof Inserted inserted) {
+        inserted.result().join();
+        write.acknowledge();
+        return stash.unstashAll(idle(stash));
+      }
+      stash.stash(command);
+      return Behaviors.same();
+    });
   }
 
   /** Passes everything to a child, and ends with it. */
   private static Behavior<Command> parent(ActorContext<Command> context) {
     ActorRef<Command> child = context.spawn(blocking(), "child", DispatcherSelector.blocking());
     context.watchWith(child, new ChildStopped());
-    return Behaviors.receiveMessage(
-        command -> {
-          if (command instanceof ChildStopped) {
-            return Behaviors.stopped();
-          }
-          child.tell(command);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(command -> {
+      if (command instanceof ChildStopped) {
+        return Behaviors.stopped();
+      }
+      child.tell(command);
+      return Behaviors.same();
+    });
   }
 
   /** Queues its commands, and handles one at each tick at which the database is available. */
   private static Behavior<Command> writeBehind() {
-    return Behaviors.withTimers(
-        timers -> {
-          Queue<Command> queue = new ArrayDeque<>();
-          timers.startTimerAtFixedRate(new Tick(), Duration.ofMillis(10));
-          return Behaviors.receiveMessage(
-              command -> {
-                if (!(command instanceof Tick)) {
-                  queue.add(command);
-                } else if (!queue.isEmpty() && !Database.isPaused()) {
-                  return handle(queue.remove());
-                }
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.withTimers(timers -> {
+      Queue<Command> queue = new ArrayDeque<>();
+      timers.startTimerAtFixedRate(new Tick(), Duration.ofMillis(10));
+      return Behaviors.receiveMessage(command -> {
+        if (!(command instanceof Tick)) {
+          queue.add(command);
+        } else if (!queue.isEmpty() && !Database.isPaused()) {
+          return handle(queue.remove());
+        }
+        return Behaviors.same();
+      });
+    });
   }
 
   private static Behavior<Command> blocking() {

@@ -32,14 +32,12 @@ public final class GreetingProgram {
   public record Greeting(String text) implements MeshSerializable {}
 
   static Behavior<Greet> greeter(SpawnContext where, Params params) {
-    return Behaviors.receiveMessage(
-        greet -> {
-          System.out.println("greeting " + greet.whom());
-          String text =
-              params.word().orElse("Hello") + " " + greet.whom() + " from " + where.rank();
-          greet.replyTo().tell(new Greeting(text));
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(greet -> {
+      System.out.println("greeting " + greet.whom());
+      String text = params.word().orElse("Hello") + " " + greet.whom() + " from " + where.rank();
+      greet.replyTo().tell(new Greeting(text));
+      return Behaviors.same();
+    });
   }
 
   /** Spawns a greeter on each rank. */

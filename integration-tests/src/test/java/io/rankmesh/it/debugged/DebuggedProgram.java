@@ -32,12 +32,11 @@ public final class DebuggedProgram {
 
   static Behavior<Get> source(SpawnContext where, Params params) {
     breakpoint();
-    return Behaviors.receiveMessage(
-        get -> {
-          breakpoint();
-          get.replyTo().tell(params.value());
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(get -> {
+      breakpoint();
+      get.replyTo().tell(params.value());
+      return Behaviors.same();
+    });
   }
 
   private static int sum(RankContext rank) {

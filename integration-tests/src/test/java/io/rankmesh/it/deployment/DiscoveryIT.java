@@ -164,13 +164,12 @@ class DiscoveryIT {
     second.awaitExit();
     startSystem(SYSTEMS.get(1));
     awaitUp(SYSTEMS.get(1));
-    Waiting.untilAsserted(
-        () ->
-            assertThat(
-                    RunningMesh.runAt(
-                            "akka://mesh@" + SYSTEMS.get(1) + ":" + port, "world", "show", "w")
-                        .stdout())
-                .contains("world w is LIVE"));
+    Waiting.untilAsserted(() ->
+        assertThat(
+                RunningMesh.runAt(
+                        "akka://mesh@" + SYSTEMS.get(1) + ":" + port, "world", "show", "w")
+                    .stdout())
+            .contains("world w is LIVE"));
   }
 
   @Test

@@ -54,11 +54,9 @@ class DistributionIT {
     assertThat(jars(home))
         .filteredOn(jar -> !isOurs(jar))
         .isNotEmpty()
-        .allSatisfy(
-            jar ->
-                assertThat(published.get(jar.getFileName()))
-                    .anySatisfy(
-                        original -> assertThat(Files.mismatch(jar, original)).isEqualTo(-1)));
+        .allSatisfy(jar ->
+            assertThat(published.get(jar.getFileName()))
+                .anySatisfy(original -> assertThat(Files.mismatch(jar, original)).isEqualTo(-1)));
   }
 
   @Test

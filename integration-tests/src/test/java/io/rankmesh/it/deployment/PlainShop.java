@@ -29,11 +29,10 @@ public final class PlainShop {
   public static ActorSystem<Void> start(Config config, Runnable onSingleton) {
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "shop", config);
     Behavior<String> till =
-        Behaviors.setup(
-            context -> {
-              onSingleton.run();
-              return Behaviors.empty();
-            });
+        Behaviors.setup(context -> {
+          onSingleton.run();
+          return Behaviors.empty();
+        });
     ClusterSingleton.get(system).init(SingletonActor.of(till, "till"));
     return system;
   }

@@ -94,13 +94,12 @@ class ReloadIT {
             Ping.class,
             String.class,
             (spawn, reply) ->
-                Behaviors.receiveMessage(
-                    ping -> {
-                      if (ping.isAnswered()) {
-                        ping.replyTo().tell(reply);
-                      }
-                      return Behaviors.same();
-                    }));
+                Behaviors.receiveMessage(ping -> {
+                  if (ping.isAnswered()) {
+                    ping.replyTo().tell(reply);
+                  }
+                  return Behaviors.same();
+                }));
 
     public static void run() {
       Config settings = ConfigFactory.parseString("mesh.link.delivery-timeout = 1h");

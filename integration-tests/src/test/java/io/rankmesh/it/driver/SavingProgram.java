@@ -30,20 +30,18 @@ public final class SavingProgram {
   record Saved() implements MeshSerializable {}
 
   static Behavior<Save> saver(SpawnContext where, Params params) {
-    return Behaviors.receiveMessage(
-        save -> {
-          System.out.println("saving");
-          save.replyTo().tell(new Saved());
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(save -> {
+      System.out.println("saving");
+      save.replyTo().tell(new Saved());
+      return Behaviors.same();
+    });
   }
 
   static Behavior<Save> exiting(SpawnContext where, Params params) {
-    return Behaviors.receiveMessage(
-        save -> {
-          System.exit(9);
-          return Behaviors.stopped();
-        });
+    return Behaviors.receiveMessage(save -> {
+      System.exit(9);
+      return Behaviors.stopped();
+    });
   }
 
   public static void main(String[] args) throws InterruptedException {

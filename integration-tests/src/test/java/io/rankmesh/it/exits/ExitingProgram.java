@@ -30,11 +30,10 @@ public final class ExitingProgram {
     }
     if (args[0].equals("compute")) {
       Compute.on(Mesh.connect().createWorld(WorldSpec.named("w")).join())
-          .execute(
-              rank -> {
-                System.out.println("computing");
-                new Semaphore(0).acquire();
-              })
+          .execute(rank -> {
+            System.out.println("computing");
+            new Semaphore(0).acquire();
+          })
           .join();
     }
     ClassLoader.getSystemClassLoader().loadClass(ExitingProgram.class.getName());
@@ -49,12 +48,11 @@ public final class ExitingProgram {
       System.out.close();
     }
     Compute.on(world)
-        .execute(
-            rank -> {
-              for (int line = 1; line <= LINES; line++) {
-                System.out.println("line " + line);
-              }
-            })
+        .execute(rank -> {
+          for (int line = 1; line <= LINES; line++) {
+            System.out.println("line " + line);
+          }
+        })
         .join();
     switch (args[0]) {
       case "exit" -> System.exit(7);

@@ -24,16 +24,15 @@ public final class HoldingProgram {
       Compute.on(world)
           .withCheckpoints(directory)
           .withCheckpointTimeout(TIMEOUT)
-          .execute(
-              rank -> {
-                for (int step = 1; step <= 2; step++) {
-                  rank.checkpoint(step);
-                  System.out.println("waiting for " + step);
-                  while (Files.notExists(directory.resolve(Integer.toString(step)))) {
-                    Thread.sleep(10);
-                  }
-                }
-              })
+          .execute(rank -> {
+            for (int step = 1; step <= 2; step++) {
+              rank.checkpoint(step);
+              System.out.println("waiting for " + step);
+              while (Files.notExists(directory.resolve(Integer.toString(step)))) {
+                Thread.sleep(10);
+              }
+            }
+          })
           .join();
     }
   }

@@ -27,18 +27,17 @@ public final class ResumableProgram {
       ValueMesh<Model> models =
           Compute.on(world)
               .withCheckpoints(Path.of(directory))
-              .run(
-                  rank -> {
-                    Model model = rank.restore(Model.class).orElse(new Model(0, 0));
-                    System.out.println("starting at step " + model.step());
-                    while (!isFinished(rank, directory)) {
-                      model = step(rank, model);
-                      if (model.step() % 100 == 0) {
-                        rank.checkpoint(model);
-                      }
-                    }
-                    return model;
-                  })
+              .run(rank -> {
+                Model model = rank.restore(Model.class).orElse(new Model(0, 0));
+                System.out.println("starting at step " + model.step());
+                while (!isFinished(rank, directory)) {
+                  model = step(rank, model);
+                  if (model.step() % 100 == 0) {
+                    rank.checkpoint(model);
+                  }
+                }
+                return model;
+              })
               .join();
       Model model = models.get(0);
       System.out.println("sum per step: " + (double) model.sum() / model.step());

@@ -44,12 +44,11 @@ class ResumedJobIT {
   }
 
   private static void awaitResumptions(Program program, int count) {
-    Waiting.untilAsserted(
-        () ->
-            assertThat(program.stdout().lines())
-                .as("%s", program)
-                .filteredOn(line -> line.matches("train\\[0.* starting at step [1-9]\\d*00"))
-                .hasSize(count));
+    Waiting.untilAsserted(() ->
+        assertThat(program.stdout().lines())
+            .as("%s", program)
+            .filteredOn(line -> line.matches("train\\[0.* starting at step [1-9]\\d*00"))
+            .hasSize(count));
   }
 
   private void finish(Program program) throws IOException {

@@ -115,11 +115,10 @@ final class TrialNode {
   }
 
   private static Behavior<Number> taker(OutcomeFile begun, int previous) {
-    return Behaviors.receiveMessage(
-        number -> {
-          begun.write(number.value(), outcomeOf(number, previous));
-          return taker(begun, number.value());
-        });
+    return Behaviors.receiveMessage(number -> {
+      begun.write(number.value(), outcomeOf(number, previous));
+      return taker(begun, number.value());
+    });
   }
 
   private static Outcome outcomeOf(Number number, int previous) {
@@ -170,12 +169,11 @@ final class TrialNode {
   /** Returns an actor that records returned messages. */
   private ActorRef<Undeliverable> returnsTo(OutcomeFile book) {
     return system.systemActorOf(
-        Behaviors.receiveMessage(
-            back -> {
-              Number number = (Number) back.message();
-              book.write(number.value(), Outcome.of(back.cause()));
-              return Behaviors.same();
-            }),
+        Behaviors.receiveMessage(back -> {
+          Number number = (Number) back.message();
+          book.write(number.value(), Outcome.of(back.cause()));
+          return Behaviors.same();
+        }),
         "returns",
         MeshProps.AGENT);
   }
@@ -185,11 +183,10 @@ final class TrialNode {
     CompletableFuture<ConfigureReply> configured = new CompletableFuture<>();
     ActorRef<ConfigureReply> reply =
         system.systemActorOf(
-            Behaviors.receiveMessage(
-                answer -> {
-                  configured.complete(answer);
-                  return Behaviors.stopped();
-                }),
+            Behaviors.receiveMessage(answer -> {
+              configured.complete(answer);
+              return Behaviors.stopped();
+            }),
             "configured",
             MeshProps.AGENT);
     agent.tell(

@@ -104,11 +104,10 @@ public final class Misbehaving implements ActorTypeProvider {
         Order.class,
         None.class,
         (where, params) ->
-            Behaviors.setup(
-                context -> {
-                  atStart.on(context);
-                  return behavior(where, context, () -> {});
-                }));
+            Behaviors.setup(context -> {
+              atStart.on(context);
+              return behavior(where, context, () -> {});
+            }));
   }
 
   private static ActorType<Order, None> onGo(String name, Deed deed) {
@@ -126,18 +125,17 @@ public final class Misbehaving implements ActorTypeProvider {
         Order.class,
         None.class,
         (where, params) ->
-            Behaviors.setup(
-                context -> {
-                  int[] messages = {0};
-                  return behavior(
-                      where,
-                      context,
-                      () -> {
-                        if (++messages[0] == 3) {
-                          throw new IllegalStateException("three is too many");
-                        }
-                      });
-                }));
+            Behaviors.setup(context -> {
+              int[] messages = {0};
+              return behavior(
+                  where,
+                  context,
+                  () -> {
+                    if (++messages[0] == 3) {
+                      throw new IllegalStateException("three is too many");
+                    }
+                  });
+            }));
   }
 
   private static Behavior<Order> behavior(
@@ -204,11 +202,10 @@ public final class Misbehaving implements ActorTypeProvider {
   private static void blockInChildren(ActorContext<Order> context) {
     for (int i = 0; i < 20; i++) {
       context.spawnAnonymous(
-          Behaviors.setup(
-              child -> {
-                block();
-                return Behaviors.empty();
-              }));
+          Behaviors.setup(child -> {
+            block();
+            return Behaviors.empty();
+          }));
     }
   }
 

@@ -70,9 +70,8 @@ public final class CountedTraffic implements AutoCloseable {
     log.add(new Fact.Started(self, "", 0, 0));
     Counter.Params params = new Counter.Params(run.toAbsolutePath().toString());
     Ownership logged =
-        ownership.withFailureListener(
-            failure ->
-                log.add(new Fact.Failure(failure.actor().owner().toString(), failure.message())));
+        ownership.withFailureListener(failure ->
+            log.add(new Fact.Failure(failure.actor().owner().toString(), failure.message())));
     this.mesh =
         Waiting.get(world.spawn(NAME, Counter.TYPE, params, logged))
             .withReturnHandler(this::onReturned);

@@ -69,11 +69,10 @@ public final class Counter {
   }
 
   private static Behavior<Command> create(SpawnContext where, Params params) {
-    return Behaviors.withTimers(
-        timers -> {
-          timers.startTimerWithFixedDelay(new Beat(), BEAT);
-          return new Counter(where, params).running();
-        });
+    return Behaviors.withTimers(timers -> {
+      timers.startTimerWithFixedDelay(new Beat(), BEAT);
+      return new Counter(where, params).running();
+    });
   }
 
   private Behavior<Command> running() {

@@ -231,11 +231,10 @@ final class Rounds {
         ProcessHandle.current()
             .descendants()
             .filter(process -> process.pid() == proc.pid())
-            .forEach(
-                process -> {
-                  process.destroyForcibly();
-                  Waiting.get(process.onExit());
-                });
+            .forEach(process -> {
+              process.destroyForcibly();
+              Waiting.get(process.onExit());
+            });
       }
       case HOST -> {
         String host = any(nodes.hosts());
@@ -289,10 +288,9 @@ final class Rounds {
     return hosts.equals(Set.copyOf(nodes.hosts()))
         && worlds.stream()
             .map(traffic -> world(traffic.world(), now))
-            .allMatch(
-                world ->
-                    world.status() instanceof WorldStatus.Live
-                        && world.procs().size() == world.shape().size());
+            .allMatch(world ->
+                world.status() instanceof WorldStatus.Live
+                    && world.procs().size() == world.shape().size());
   }
 
   /** Fails if the world was evicted, or reports a failure although nothing was killed. */

@@ -34,16 +34,15 @@ public final class AskingProgram {
 
   static Behavior<Command> waiter(SpawnContext where, Params params) {
     List<Wait> waiting = new ArrayList<>();
-    return Behaviors.receiveMessage(
-        command -> {
-          if (command instanceof Wait wait) {
-            waiting.add(wait);
-            System.out.println("waiting " + where.rank());
-          } else {
-            waiting.forEach(wait -> wait.replyTo().tell(1));
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(command -> {
+      if (command instanceof Wait wait) {
+        waiting.add(wait);
+        System.out.println("waiting " + where.rank());
+      } else {
+        waiting.forEach(wait -> wait.replyTo().tell(1));
+      }
+      return Behaviors.same();
+    });
   }
 
   public static void main(String[] args) throws IOException {

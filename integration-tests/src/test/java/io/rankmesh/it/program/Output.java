@@ -61,10 +61,9 @@ public final class Output {
     lines.stream().filter(wanted).findFirst().ifPresent(found::complete);
     if (!found.isDone()) {
       waiting.put(found, wanted);
-      end.thenRun(
-          () ->
-              found.completeExceptionally(
-                  new IllegalStateException(name + " ended without a line with \"" + text + "\"")));
+      end.thenRun(() ->
+          found.completeExceptionally(
+              new IllegalStateException(name + " ended without a line with \"" + text + "\"")));
     }
     return found;
   }
@@ -84,12 +83,11 @@ public final class Output {
     List<CompletableFuture<String>> found = new ArrayList<>();
     synchronized (this) {
       lines.add(line);
-      waiting.forEach(
-          (future, wanted) -> {
-            if (wanted.test(line)) {
-              found.add(future);
-            }
-          });
+      waiting.forEach((future, wanted) -> {
+        if (wanted.test(line)) {
+          found.add(future);
+        }
+      });
       found.forEach(waiting::remove);
     }
     found.forEach(future -> future.complete(line));

@@ -57,10 +57,9 @@ public final class RestartedDriver {
   }
 
   private static Behavior<Message> tally(int total) {
-    return Behaviors.receiveMessage(
-        message -> {
-          ((Count) message).replyTo().tell(total + 1);
-          return tally(total + 1);
-        });
+    return Behaviors.receiveMessage(message -> {
+      ((Count) message).replyTo().tell(total + 1);
+      return tally(total + 1);
+    });
   }
 }

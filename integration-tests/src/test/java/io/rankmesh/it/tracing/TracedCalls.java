@@ -46,26 +46,25 @@ public final class TracedCalls {
   static Behavior<Command> member(SpawnContext spawn) {
     String[] noted = {traceId()};
     List<ActorRef<Seen>> delayed = new ArrayList<>();
-    return Behaviors.receiveMessage(
-        command -> {
-          Seen seen = new Seen(noted[0], traceId());
-          if (command instanceof Look look) {
-            look.replyTo().tell(seen);
-          } else if (command instanceof Uneven uneven) {
-            switch (spawn.rank()) {
-              case 0 -> uneven.replyTo().tell(seen);
-              case 1 -> delayed.add(uneven.replyTo());
-              default -> throw new IllegalStateException("corrupt");
-            }
-          } else if (command instanceof Throw) {
-            throw new IllegalStateException("as requested");
-          } else {
-            noted[0] = traceId();
-            delayed.forEach(caller -> caller.tell(seen));
-            delayed.clear();
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(command -> {
+      Seen seen = new Seen(noted[0], traceId());
+      if (command instanceof Look look) {
+        look.replyTo().tell(seen);
+      } else if (command instanceof Uneven uneven) {
+        switch (spawn.rank()) {
+          case 0 -> uneven.replyTo().tell(seen);
+          case 1 -> delayed.add(uneven.replyTo());
+          default -> throw new IllegalStateException("corrupt");
+        }
+      } else if (command instanceof Throw) {
+        throw new IllegalStateException("as requested");
+      } else {
+        noted[0] = traceId();
+        delayed.forEach(caller -> caller.tell(seen));
+        delayed.clear();
+      }
+      return Behaviors.same();
+    });
   }
 
   /** Calls actors inside the JVM of a host. */
@@ -96,10 +95,9 @@ public final class TracedCalls {
     return members
         .ask(Seen.class, Look::new)
         .gather()
-        .thenApply(
-            seen ->
-                seen.successes().equals(List.of(expected, expected, expected))
-                    && Span.current().getSpanContext().getSpanId().equals(span))
+        .thenApply(seen ->
+            seen.successes().equals(List.of(expected, expected, expected))
+                && Span.current().getSpanContext().getSpanId().equals(span))
         .thenCombine(delivered, Boolean::logicalAnd);
   }
 
@@ -108,12 +106,11 @@ public final class TracedCalls {
     inTrace(
             "uneven",
             () ->
-                members.ask(Seen.class, Uneven::new).stream(
-                    (rank, reply) -> {
-                      if (++results[0] == 2) {
-                        members.at(1).cast(new Note());
-                      }
-                    }))
+                members.ask(Seen.class, Uneven::new).stream((rank, reply) -> {
+                  if (++results[0] == 2) {
+                    members.at(1).cast(new Note());
+                  }
+                }))
         .join();
   }
 

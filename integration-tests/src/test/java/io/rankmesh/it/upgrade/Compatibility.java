@@ -24,10 +24,9 @@ record Compatibility(Set<String> baseline) {
       return types.stream()
           .filter(type -> !present.contains(type))
           .sorted()
-          .map(
-              type ->
-                  "- %1$s\n  Older nodes still send or store this type. Keep it, under any Java name, with @JsonTypeName(\"%1$s\")."
-                      .formatted(type))
+          .map(type ->
+              "- %1$s\n  Older nodes still send or store this type. Keep it, under any Java name, with @JsonTypeName(\"%1$s\")."
+                  .formatted(type))
           .toList();
     }
     Stream<String> removed =

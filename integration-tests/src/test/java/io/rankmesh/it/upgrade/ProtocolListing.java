@@ -143,12 +143,11 @@ final class ProtocolListing {
     String name =
         WireNames.of(type)
             .filter(it -> it.matches("[a-z0-9.-]+"))
-            .orElseThrow(
-                () ->
-                    new AssertionError(
-                        type.getName()
-                            + " is part of the protocol, so it needs a name in lower case that will"
-                            + " never change, such as @JsonTypeName(\"host.stop-world\")"));
+            .orElseThrow(() ->
+                new AssertionError(
+                    type.getName()
+                        + " is part of the protocol, so it needs a name in lower case that will"
+                        + " never change, such as @JsonTypeName(\"host.stop-world\")"));
     Class<?> first = owners.computeIfAbsent(name, any -> type);
     if (first != type) {
       throw new AssertionError("%s and %s are both named %s".formatted(first, type, name));

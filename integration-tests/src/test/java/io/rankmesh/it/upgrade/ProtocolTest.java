@@ -183,9 +183,8 @@ class ProtocolTest {
   @DisplayName("SY-15: no message and no stored record is known by the name of its class")
   void noClassIsNamed() {
     samples()
-        .forEach(
-            (name, bytes) ->
-                assertThat(new String(bytes, ISO_8859_1)).as(name).doesNotContain("io.rankmesh"));
+        .forEach((name, bytes) ->
+            assertThat(new String(bytes, ISO_8859_1)).as(name).doesNotContain("io.rankmesh"));
   }
 
   @Test
@@ -204,18 +203,17 @@ class ProtocolTest {
     assertThat(baseline.samples().keySet()).containsAll(application.keySet());
     baseline
         .samples()
-        .forEach(
-            (sample, bytes) -> {
-              boolean isSame =
-                  application.containsKey(sample)
-                      ? Arrays.equals(application.get(sample), bytes)
-                      : includes(tree(write(read(sample.split("/")[0], bytes))), tree(bytes));
-              assertThat(isSame)
-                  .withFailMessage(
-                      "The format of the sample %s has changed, which older nodes may misread. Keep writing the old one.",
-                      sample)
-                  .isTrue();
-            });
+        .forEach((sample, bytes) -> {
+          boolean isSame =
+              application.containsKey(sample)
+                  ? Arrays.equals(application.get(sample), bytes)
+                  : includes(tree(write(read(sample.split("/")[0], bytes))), tree(bytes));
+          assertThat(isSame)
+              .withFailMessage(
+                  "The format of the sample %s has changed, which older nodes may misread. Keep writing the old one.",
+                  sample)
+              .isTrue();
+        });
   }
 
   private static Object read(String name, byte[] bytes) {
@@ -264,9 +262,8 @@ class ProtocolTest {
     return MAIN.that(assignableTo(Serializable.class)).stream()
         .filter(type -> type.getPackageName().contains(".compute"))
         .filter(type -> !type.isEnum())
-        .filter(
-            type ->
-                !type.isAssignableTo(Throwable.class) || type.isEquivalentTo(RankException.class))
+        .filter(type ->
+            !type.isAssignableTo(Throwable.class) || type.isEquivalentTo(RankException.class))
         .map(JavaClass::reflect);
   }
 

@@ -53,11 +53,10 @@ class ServiceUpgradeIT extends TwoBuilds {
   private void awaitAnswersOfAllNodes() {
     String expected = "answered by " + nodes.stream().map(Node::name).toList();
     for (Node node : nodes) {
-      Waiting.untilAsserted(
-          () ->
-              assertThat(node.program().stdout().lines())
-                  .filteredOn(line -> line.startsWith("answered by "))
-                  .endsWith(expected));
+      Waiting.untilAsserted(() ->
+          assertThat(node.program().stdout().lines())
+              .filteredOn(line -> line.startsWith("answered by "))
+              .endsWith(expected));
     }
     assertNoFailure();
   }

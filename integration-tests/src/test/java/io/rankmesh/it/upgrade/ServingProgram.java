@@ -58,11 +58,10 @@ public final class ServingProgram {
   }
 
   private Behavior<Query> member() {
-    return Behaviors.receiveMessage(
-        query -> {
-          query.replyTo().tell(name);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(query -> {
+      query.replyTo().tell(name);
+      return Behaviors.same();
+    });
   }
 
   private void run(ActorSystem<?> system) throws InterruptedException {

@@ -92,10 +92,8 @@ class StandaloneUpgradeIT extends TwoBuilds {
     systems.values().forEach(system -> RunningMesh.addressOf("system", system));
     String[] seedNodes =
         seeds.stream()
-            .map(
-                seed ->
-                    "akka.cluster.seed-nodes.%s=akka://mesh@%s"
-                        .formatted(seeds.indexOf(seed), seed))
+            .map(seed ->
+                "akka.cluster.seed-nodes.%s=akka://mesh@%s".formatted(seeds.indexOf(seed), seed))
             .toArray(String[]::new);
     return started(build.with(seedNodes).startProgram(DrivingProgram.class));
   }

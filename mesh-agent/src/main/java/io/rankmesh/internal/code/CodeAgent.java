@@ -117,12 +117,9 @@ public final class CodeAgent {
       CodeSettings settings, InstantSource clock, Supplier<List<String>> keepers) {
     MessageAdapters<Command> adapters = new MessageAdapters<>();
     return adapters.around(
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(
-                    timers ->
-                        new CodeAgent(context, adapters, timers, settings, clock, keepers)
-                            .running())));
+        Behaviors.setup(context ->
+            Behaviors.withTimers(timers ->
+                new CodeAgent(context, adapters, timers, settings, clock, keepers).running())));
   }
 
   private Behavior<Command> running() {
@@ -179,15 +176,14 @@ public final class CodeAgent {
     }
 
     CompletableFuture<List<Path>> files = new CompletableFuture<>();
-    files.whenComplete(
-        (done, failure) -> {
-          users.remove(keep.replyTo());
-          keep.replyTo()
-              .tell(
-                  new Kept(
-                      address,
-                      failure == null ? force(done) : Optional.of(Throwables.message(failure))));
-        });
+    files.whenComplete((done, failure) -> {
+      users.remove(keep.replyTo());
+      keep.replyTo()
+          .tell(
+              new Kept(
+                  address,
+                  failure == null ? force(done) : Optional.of(Throwables.message(failure))));
+    });
     load(new Load(keep.replyTo(), keep.jars(), text -> {}, files), Optional.of(keep.source()));
   }
 
@@ -358,12 +354,11 @@ public final class CodeAgent {
     for (Download download : List.copyOf(downloads.values())) {
       download
           .check(others)
-          .ifPresent(
-              problem ->
-                  fail(
-                      download,
-                      "no progress for %s ms; %s"
-                          .formatted(settings.transferTimeout().toMillis(), problem)));
+          .ifPresent(problem ->
+              fail(
+                  download,
+                  "no progress for %s ms; %s"
+                      .formatted(settings.transferTimeout().toMillis(), problem)));
     }
     users.values().stream()
         .filter(load -> !load.files().isDone())

@@ -235,11 +235,10 @@ public final class ContentStore implements AutoCloseable {
    */
   public Part create(CodeJar jar, Set<String> inUse) throws IOException {
     Part part =
-        locked(
-            () -> {
-              makeRoom(jar, inUse);
-              return new Part(jar);
-            });
+        locked(() -> {
+          makeRoom(jar, inUse);
+          return new Part(jar);
+        });
     parts.put(jar.sha256(), part);
     return part;
   }

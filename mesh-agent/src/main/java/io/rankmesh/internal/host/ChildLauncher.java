@@ -261,23 +261,19 @@ final class ChildLauncher {
     CompletableFuture<List<Path>> admitted =
         authorize(launch, allocation)
             .thenCompose(authorized -> code(launch))
-            .thenCompose(
-                jars ->
-                    acquirePermit(launch)
-                        .thenCompose(now -> admission(launch))
-                        .thenApply(now -> jars));
+            .thenCompose(jars ->
+                acquirePermit(launch).thenCompose(now -> admission(launch)).thenApply(now -> jars));
     // Load the code again: the cache may have been deleted while the proc waited to start.
     CompletableFuture<List<Path>> code = admitted.thenCompose(earlier -> code(launch));
     Futures.always(code, () -> admitted.cancel(false));
     CompletableFuture<ChildProcess> launched =
         code.thenApplyAsync(
             jars -> launchNow(launches, jars, localRanks, allocation, output), blocking);
-    launched.whenComplete(
-        (process, failure) -> {
-          if (failure != null) {
-            output.close();
-          }
-        });
+    launched.whenComplete((process, failure) -> {
+      if (failure != null) {
+        output.close();
+      }
+    });
     CompletableFuture<ProcExit> exit = launched.thenCompose(process -> exitOf(proc, process));
     if (!launch.environment().files().isEmpty()) {
       exit =
@@ -295,10 +291,9 @@ final class ChildLauncher {
     launched
         .<HostAgentCommand>thenApply(
             process -> new ChildLaunched(proc, process.pid(), Optional.of(process)))
-        .exceptionallyCompose(
-            failure ->
-                notStarted(launch, Throwables.unwrap(failure), !code.isCompletedExceptionally())
-                    .thenApply(end -> new ChildExited(proc, end)))
+        .exceptionallyCompose(failure ->
+            notStarted(launch, Throwables.unwrap(failure), !code.isCompletedExceptionally())
+                .thenApply(end -> new ChildExited(proc, end)))
         .thenAccept(host::tell);
     return new ProcessChild(
         code, launched, exit, blocking, new ProgramInput(launched), Optional.empty());
@@ -312,13 +307,12 @@ final class ChildLauncher {
   private CompletionStage<ProcExit> exitOf(ProcIncarnation proc, ChildProcess process) {
     return process
         .exit()
-        .thenCompose(
-            exit -> {
-              process.orphanWarning().ifPresent(text -> warn(proc, text));
-              return booting.contains(proc) && exit.at().isPresent()
-                  ? health.explain(true, exit)
-                  : CompletableFuture.completedFuture(exit);
-            });
+        .thenCompose(exit -> {
+          process.orphanWarning().ifPresent(text -> warn(proc, text));
+          return booting.contains(proc) && exit.at().isPresent()
+              ? health.explain(true, exit)
+              : CompletableFuture.completedFuture(exit);
+        });
   }
 
   private void warn(ProcIncarnation proc, String warning) {
@@ -426,9 +420,8 @@ final class ChildLauncher {
         Optional<ProgramEnvironment> group =
             launch
                 .group()
-                .map(
-                    rendezvous ->
-                        new ProgramEnvironment(proc.rank(), launch.shape(), localRank, rendezvous));
+                .map(rendezvous ->
+                    new ProgramEnvironment(proc.rank(), launch.shape(), localRank, rendezvous));
         return programs.launch(
             proc, program, directory, group, identity(launch, localRank), output, period);
       }
@@ -458,9 +451,8 @@ final class ChildLauncher {
     variables.putAll(UserEnvironment.forJvms());
     world
         .variables()
-        .forEach(
-            (name, value) ->
-                variables.put(NativeText.fromPortable(name), NativeText.fromPortable(value)));
+        .forEach((name, value) ->
+            variables.put(NativeText.fromPortable(name), NativeText.fromPortable(value)));
     variables.put(ProcConfig.FILE, config.file().toString());
     variables.put(ProcConfig.HAS_CODE, Boolean.toString(!jars.isEmpty()));
     variables.putAll(Signals.FREE_USR2);

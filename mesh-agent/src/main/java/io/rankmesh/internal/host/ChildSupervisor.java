@@ -228,15 +228,14 @@ public final class ChildSupervisor {
     ProcIncarnation proc = launch.proc();
     CompletableFuture<LeasePeriod> admission = leased.admit(proc);
     running.put(proc, new WaitingChild(admission));
-    admission.whenComplete(
-        (period, cancelled) -> {
-          if (cancelled == null) {
-            startLocal(launch);
-          } else {
-            ProcExit exit = new ProcExit(LeasedProcs.STOPPED_WAITING, List.of());
-            context.getSelf().tell(new ChildExited(proc, exit));
-          }
-        });
+    admission.whenComplete((period, cancelled) -> {
+      if (cancelled == null) {
+        startLocal(launch);
+      } else {
+        ProcExit exit = new ProcExit(LeasedProcs.STOPPED_WAITING, List.of());
+        context.getSelf().tell(new ChildExited(proc, exit));
+      }
+    });
   }
 
   public void checkLease() {

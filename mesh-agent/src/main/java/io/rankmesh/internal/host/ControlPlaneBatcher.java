@@ -127,12 +127,9 @@ public final class ControlPlaneBatcher {
     MessageAdapters<Command> adapters = new MessageAdapters<>();
     ActorRef<?> parent = hostAgent.getSelf();
     Behavior<Command> behavior =
-        Behaviors.setup(
-            context ->
-                Timers.withTimers(
-                    timers ->
-                        new ControlPlaneBatcher(context, adapters, timers, setup, parent)
-                            .running()));
+        Behaviors.setup(context ->
+            Timers.withTimers(timers ->
+                new ControlPlaneBatcher(context, adapters, timers, setup, parent).running()));
     ActorRef<Command> batcher =
         hostAgent.spawn(adapters.around(behavior), "control-plane-batcher", MeshProps.AGENT);
     return new Refs(
@@ -315,10 +312,9 @@ public final class ControlPlaneBatcher {
         .forEach(proc -> sendReply(proc, new JoinReply.Joined(proc.id(), reply.epoch())));
     reply
         .why()
-        .ifPresent(
-            why ->
-                reply.refused().stream()
-                    .forEach(proc -> sendReply(proc, refused(proc, why, reply.epoch()))));
+        .ifPresent(why ->
+            reply.refused().stream()
+                .forEach(proc -> sendReply(proc, refused(proc, why, reply.epoch()))));
     return Behaviors.same();
   }
 

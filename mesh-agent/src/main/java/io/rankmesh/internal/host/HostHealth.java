@@ -62,14 +62,13 @@ public final class HostHealth {
    */
   CompletableFuture<ProcExit> explain(boolean isJvm, ProcExit exit) {
     return check(isJvm)
-        .thenApply(
-            error ->
-                error.isEmpty()
-                    ? exit
-                    : new ProcExit(
-                        new ProcExit.Outcome.NotStarted(
-                            error.get(), Optional.empty(), Optional.of(node), true),
-                        exit.stderrTail()));
+        .thenApply(error ->
+            error.isEmpty()
+                ? exit
+                : new ProcExit(
+                    new ProcExit.Outcome.NotStarted(
+                        error.get(), Optional.empty(), Optional.of(node), true),
+                    exit.stderrTail()));
   }
 
   /**

@@ -80,13 +80,11 @@ public record HostStacks(
         .collect(Collectors.groupingBy(Child::sharing))
         .forEach((all, requested) -> parts.add(read(request, process(requested))));
     CompletableFuture.allOf(parts.toArray(new CompletableFuture<?>[0]))
-        .thenRun(
-            () -> {
-              List<WorldStacks> all = parts.stream().map(CompletableFuture::join).toList();
-              WorldStacks merged = StackAnalysis.merge(request.world(), all);
-              LinkTransport.get(system)
-                  .send(request.replyTo(), StackAnalysis.withLatestAsks(merged));
-            });
+        .thenRun(() -> {
+          List<WorldStacks> all = parts.stream().map(CompletableFuture::join).toList();
+          WorldStacks merged = StackAnalysis.merge(request.world(), all);
+          LinkTransport.get(system).send(request.replyTo(), StackAnalysis.withLatestAsks(merged));
+        });
   }
 
   private boolean isLocal(Child child) {
@@ -113,12 +111,10 @@ public record HostStacks(
     if (process.agent().isEmpty()) {
       long startNanos = System.nanoTime();
       return probe(process)
-          .thenCompose(
-              seen ->
-                  seen instanceof Activity.Program program && process.output().isPresent()
-                      ? PythonSampler.describe(
-                          process.pid(), program, startNanos, request.timeout())
-                      : CompletableFuture.completedFuture(List.of(seen)))
+          .thenCompose(seen ->
+              seen instanceof Activity.Program program && process.output().isPresent()
+                  ? PythonSampler.describe(process.pid(), program, startNanos, request.timeout())
+                  : CompletableFuture.completedFuture(List.of(seen)))
           .thenApply(activities -> report(request, process, activities))
           .exceptionally(failure -> unreadable(request, process.ranks(), failure));
     }
@@ -128,11 +124,10 @@ public record HostStacks(
                 replyTo -> new IntrospectMessage.Stacks(process.ranks(), replyTo),
                 request.timeout(),
                 system.scheduler()))
-        .exceptionallyCompose(
-            silence ->
-                probe(process)
-                    .thenApply(
-                        activity -> report(request, process, List.of(silent(process, activity)))));
+        .exceptionallyCompose(silence ->
+            probe(process)
+                .thenApply(
+                    activity -> report(request, process, List.of(silent(process, activity)))));
   }
 
   private static WorldStacks report(
@@ -159,13 +154,12 @@ public record HostStacks(
         .thenApplyAsync(
             earlier ->
                 ProcessState.of(process.pid())
-                    .<Activity>map(
-                        probe ->
-                            new Activity.Program(
-                                probe.command(),
-                                probe.doing(earlier),
-                                probe.isSuspended(),
-                                lastLine(process)))
+                    .<Activity>map(probe ->
+                        new Activity.Program(
+                            probe.command(),
+                            probe.doing(earlier),
+                            probe.isSuspended(),
+                            lastLine(process)))
                     .orElseGet(() -> new Activity.Other("has no running process", true)),
             later);
   }

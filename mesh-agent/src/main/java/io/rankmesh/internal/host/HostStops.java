@@ -160,11 +160,9 @@ public final class HostStops {
     ActorRef<HostAgentCommand> self = context.getSelf();
     ControlTransport transport = LinkTransport.get(context.getSystem());
     controlPlane.tell(
-        new ControlPlaneBatcher.AfterReports(
-            () ->
-                Futures.always(
-                    transport.send(caller, result),
-                    () -> self.tell(new StopReplySent(done.stop())))));
+        new ControlPlaneBatcher.AfterReports(() ->
+            Futures.always(
+                transport.send(caller, result), () -> self.tell(new StopReplySent(done.stop())))));
   }
 
   /** Ends the host if its stop was requested and no other stop is in progress. */

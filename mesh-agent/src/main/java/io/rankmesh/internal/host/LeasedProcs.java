@@ -122,12 +122,11 @@ final class LeasedProcs {
     if (current.isEmpty() && remaining.compareTo(Duration.ZERO) > 0) {
       current = Optional.of(new LeasePeriod(setup.lease()::remaining));
     }
-    current.ifPresent(
-        period -> {
-          period.renew();
-          List.copyOf(waiting.keySet())
-              .forEach(proc -> admit(proc, period, requireNonNull(waiting.remove(proc))));
-        });
+    current.ifPresent(period -> {
+      period.renew();
+      List.copyOf(waiting.keySet())
+          .forEach(proc -> admit(proc, period, requireNonNull(waiting.remove(proc))));
+    });
     Duration beforeExpiry = Collections.max(List.of(remaining.dividedBy(2), MIN_INTERVAL));
     timers.startSingleTimer(
         new CheckLease(), Collections.min(List.of(beforeExpiry, setup.lease().renewalInterval())));

@@ -118,23 +118,21 @@ final class MessageBatch {
 
   private List<SystemMessage> combineJoins(List<Join> joins) {
     Map<ProcIncarnation, Integer> uids = new HashMap<>();
-    joins.forEach(
-        join ->
-            uids.put(
-                new ProcIncarnation(join.proc(), join.incarnation().number()),
-                ActorUids.of(join.agent().path())));
+    joins.forEach(join ->
+        uids.put(
+            new ProcIncarnation(join.proc(), join.incarnation().number()),
+            ActorUids.of(join.agent().path())));
     return ProcIncarnations.of(uids.keySet()).stream()
-        .<SystemMessage>map(
-            procs ->
-                new JoinLocal(
-                    procs,
-                    setup.incarnation().nodeUid(),
-                    setup.node(),
-                    setup.pid(),
-                    setup.settings().labels(),
-                    hostAgent,
-                    procs.stream().map(uids::get).toList(),
-                    joinReplies))
+        .<SystemMessage>map(procs ->
+            new JoinLocal(
+                procs,
+                setup.incarnation().nodeUid(),
+                setup.node(),
+                setup.pid(),
+                setup.settings().labels(),
+                hostAgent,
+                procs.stream().map(uids::get).toList(),
+                joinReplies))
         .toList();
   }
 

@@ -103,14 +103,13 @@ public final class ProcStopper {
     }
     Duration left = shutdown.gracePeriod();
     lastGraceEnds = Optional.of(AwakeClock.instant().plus(left));
-    stops.forEach(
-        (proc, stop) -> {
-          if (stop.kind == Kind.PLANNED_CHANGE
-              && left.compareTo(stop.gracePeriod) < 0
-              && children.apply(proc) instanceof LocalChild local) {
-            local.agent().tell(new ProcMessage.HandOver("its host is shutting down", left, left));
-          }
-        });
+    stops.forEach((proc, stop) -> {
+      if (stop.kind == Kind.PLANNED_CHANGE
+          && left.compareTo(stop.gracePeriod) < 0
+          && children.apply(proc) instanceof LocalChild local) {
+        local.agent().tell(new ProcMessage.HandOver("its host is shutting down", left, left));
+      }
+    });
   }
 
   private Duration gracePeriod(ProcIncarnation proc) {

@@ -223,9 +223,8 @@ public final class Link {
     }
 
     static Behavior<Command> create(Links links, Link link) {
-      return Behaviors.setup(
-          context ->
-              Behaviors.withTimers(timers -> new LinkSender(context, timers, links, link).start()));
+      return Behaviors.setup(context ->
+          Behaviors.withTimers(timers -> new LinkSender(context, timers, links, link).start()));
     }
 
     private Behavior<Command> start() {
@@ -318,12 +317,11 @@ public final class Link {
       links
           .afterEchoesOrExit()
           .thenRun(() -> sender.terminate(new SenderTerminated(), AwakeClock.nanos()))
-          .whenComplete(
-              (done, defect) -> {
-                if (defect != null) {
-                  LOG.error("the link to {} can't return its messages", link.peer, defect);
-                }
-              });
+          .whenComplete((done, defect) -> {
+            if (defect != null) {
+              LOG.error("the link to {} can't return its messages", link.peer, defect);
+            }
+          });
       link.terminate();
       return Behaviors.same();
     }

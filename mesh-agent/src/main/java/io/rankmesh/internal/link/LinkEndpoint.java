@@ -146,9 +146,8 @@ final class LinkEndpoint {
   }
 
   static Behavior<Command> create(Links links) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(timers -> new LinkEndpoint(context, timers, links).start()));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new LinkEndpoint(context, timers, links).start()));
   }
 
   private Behavior<Command> start() {

@@ -221,11 +221,10 @@ public final class LinkSerializer extends SerializerWithStringManifest
     out.list(head.destinations(), out::number);
     out.number(head.type());
     head.newType()
-        .ifPresent(
-            type -> {
-              out.number(type.serializerId());
-              out.text(type.manifest());
-            });
+        .ifPresent(type -> {
+          out.number(type.serializerId());
+          out.text(type.manifest());
+        });
     head.newSender().ifPresent(sender -> out.text(sender.toString()));
     head.newHeaders().ifPresent(headers -> write(headers, out));
   }

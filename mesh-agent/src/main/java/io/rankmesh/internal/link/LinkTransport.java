@@ -113,13 +113,12 @@ public final class LinkTransport implements ControlTransport, Extension {
 
   private <T> CompletionStage<Done> send(ActorPath recipient, Consumer<T> tell, T message) {
     CompletionStage<Done> outcome = enqueue(recipient, tell, message, /* isReliable= */ false);
-    outcome.whenComplete(
-        (done, why) -> {
-          if (why != null) {
-            String kind = message.getClass().getSimpleName();
-            LOG.warn("{} was not delivered to {}: {}", kind, recipient, why.getMessage());
-          }
-        });
+    outcome.whenComplete((done, why) -> {
+      if (why != null) {
+        String kind = message.getClass().getSimpleName();
+        LOG.warn("{} was not delivered to {}: {}", kind, recipient, why.getMessage());
+      }
+    });
     return outcome;
   }
 

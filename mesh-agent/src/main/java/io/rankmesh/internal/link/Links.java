@@ -392,15 +392,14 @@ public final class Links implements Extension {
    */
   public void procLost(NodeLost lost) {
     to(lost.address())
-        .report(
-            (sender, now) -> {
-              sender.onLost(lost.uid(), lost.why(), now);
-              if (lost.hasExited()) {
-                sender.onPeerExited(lost.uid(), now);
-              } else {
-                sender.onRemoved(lost.uid(), now);
-              }
-            });
+        .report((sender, now) -> {
+          sender.onLost(lost.uid(), lost.why(), now);
+          if (lost.hasExited()) {
+            sender.onPeerExited(lost.uid(), now);
+          } else {
+            sender.onRemoved(lost.uid(), now);
+          }
+        });
     if (lost.hasExited()) {
       endpoint.tell(new LinkEndpoint.PeerExited(lost.uid()));
     }
@@ -429,15 +428,14 @@ public final class Links implements Extension {
     List<CompletableFuture<Optional<LinkStats>>> stats =
         links.values().stream().map(Link::stats).toList();
     return CompletableFuture.allOf(stats.toArray(CompletableFuture[]::new))
-        .thenApply(
-            all ->
-                new NodeLinks(
-                    self,
-                    stats.stream()
-                        .flatMap(one -> one.join().stream())
-                        .sorted(Comparator.comparing(LinkStats::peer))
-                        .toList(),
-                    lost.get()));
+        .thenApply(all ->
+            new NodeLinks(
+                self,
+                stats.stream()
+                    .flatMap(one -> one.join().stream())
+                    .sorted(Comparator.comparing(LinkStats::peer))
+                    .toList(),
+                lost.get()));
   }
 
   /** Returns the address of this node. */

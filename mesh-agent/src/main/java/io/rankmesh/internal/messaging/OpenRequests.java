@@ -93,10 +93,9 @@ public final class OpenRequests {
               type.isRecord()
                   ? Arrays.stream(type.getRecordComponents()).map(RecordComponent::getType)
                   : Stream.of(type);
-          return parts.allMatch(
-              part ->
-                  part == String.class
-                      || MethodType.methodType(part).unwrap().returnType().isPrimitive());
+          return parts.allMatch(part ->
+              part == String.class
+                  || MethodType.methodType(part).unwrap().returnType().isPrimitive());
         }
       };
 
@@ -126,9 +125,8 @@ public final class OpenRequests {
     String lane = receivers.inboxes().get(position).lane();
     receivers
         .node(position)
-        .ifPresent(
-            node ->
-                router.links.tell(refs.refOn(node, name), new AskCancelled(), lane, lost -> {}));
+        .ifPresent(node ->
+            router.links.tell(refs.refOn(node, name), new AskCancelled(), lane, lost -> {}));
   }
 
   private CompletionStage<Done> whenFailuresAreSent() {
@@ -257,11 +255,10 @@ public final class OpenRequests {
         requests.forEach(request -> request.blame(cause));
         CompletableFuture<?> failed =
             AwakeClock.after(LAST_REPLY)
-                .thenRun(
-                    () ->
-                        requests.stream()
-                            .filter(it -> !it.isOrphan)
-                            .forEach(it -> it.fail(it.blame(cause))));
+                .thenRun(() ->
+                    requests.stream()
+                        .filter(it -> !it.isOrphan)
+                        .forEach(it -> it.fail(it.blame(cause))));
         failing.add(failed);
         Futures.always(failed, () -> failing.remove(failed));
       }

@@ -178,9 +178,8 @@ public final class Outbox {
     return flush(
         receivers.inboxes().stream()
             .map(inbox -> members.get(new Key(receivers.directory(), inbox.port().owner())))
-            .filter(
-                member ->
-                    member != null && (member.is(RankQueue::isBehind) || member.isCatchingUp)),
+            .filter(member ->
+                member != null && (member.is(RankQueue::isBehind) || member.isCatchingUp)),
         timeout);
   }
 

@@ -69,11 +69,10 @@ public final class Outcome implements Outgoing.Listener {
   public void onReturned(ReturnedMessage unnamed) {
     ReturnedMessage message = naming.apply(unnamed);
     returned.add(message);
-    executor.execute(
-        () -> {
-          onReturned.accept(message);
-          settle();
-        });
+    executor.execute(() -> {
+      onReturned.accept(message);
+      settle();
+    });
   }
 
   private void settle() {

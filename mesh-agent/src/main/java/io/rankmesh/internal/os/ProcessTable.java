@@ -99,16 +99,15 @@ public final class ProcessTable {
   /** Reads one process; empty if it has exited. */
   public Optional<Entry> read(long pid) {
     return ProcessState.fields(pid)
-        .map(
-            fields ->
-                new Entry(
-                    pid,
-                    Long.parseLong(fields[PARENT]),
-                    Long.parseLong(fields[SESSION]),
-                    nanos(fields[ProcessState.START]),
-                    nanos(fields[OWN_TIMES]) + nanos(fields[OWN_TIMES + 1]),
-                    nanos(fields[REAPED_TIMES]) + nanos(fields[REAPED_TIMES + 1]),
-                    Long.parseLong(fields[RESIDENT_PAGES]) * pageBytes));
+        .map(fields ->
+            new Entry(
+                pid,
+                Long.parseLong(fields[PARENT]),
+                Long.parseLong(fields[SESSION]),
+                nanos(fields[ProcessState.START]),
+                nanos(fields[OWN_TIMES]) + nanos(fields[OWN_TIMES + 1]),
+                nanos(fields[REAPED_TIMES]) + nanos(fields[REAPED_TIMES + 1]),
+                Long.parseLong(fields[RESIDENT_PAGES]) * pageBytes));
   }
 
   private static long nanos(String ticks) {

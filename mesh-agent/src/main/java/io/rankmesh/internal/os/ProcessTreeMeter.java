@@ -59,22 +59,21 @@ public final class ProcessTreeMeter {
     Map<Long, TreeUsage> usage = new HashMap<>();
     Map<Identity, Long> rootsNow = new HashMap<>();
     members(scan, roots)
-        .forEach(
-            (root, members) -> {
-              members.keySet().forEach(member -> rootsNow.put(member, root));
-              Tree before = trees.containsKey(root) ? trees.get(root) : atStart(scan, members);
-              long interval = scan.nanos() - before.nanos();
-              OptionalDouble cores = OptionalDouble.empty();
-              if (interval >= MIN_INTERVAL_NANOS) {
-                Growth growth = growth(before, members);
-                cores = OptionalDouble.of((double) growth.cpu() / interval);
-                next.put(root, new Tree(scan.nanos(), members, growth.pending()));
-              } else {
-                next.put(root, interval < 0 ? new Tree(scan.nanos(), members, 0) : before);
-              }
-              long resident = members.values().stream().mapToLong(Entry::residentBytes).sum();
-              usage.put(root, new TreeUsage(cores, resident));
-            });
+        .forEach((root, members) -> {
+          members.keySet().forEach(member -> rootsNow.put(member, root));
+          Tree before = trees.containsKey(root) ? trees.get(root) : atStart(scan, members);
+          long interval = scan.nanos() - before.nanos();
+          OptionalDouble cores = OptionalDouble.empty();
+          if (interval >= MIN_INTERVAL_NANOS) {
+            Growth growth = growth(before, members);
+            cores = OptionalDouble.of((double) growth.cpu() / interval);
+            next.put(root, new Tree(scan.nanos(), members, growth.pending()));
+          } else {
+            next.put(root, interval < 0 ? new Tree(scan.nanos(), members, 0) : before);
+          }
+          long resident = members.values().stream().mapToLong(Entry::residentBytes).sum();
+          usage.put(root, new TreeUsage(cores, resident));
+        });
     trees = next;
     rootsBefore = rootsNow;
     return usage;

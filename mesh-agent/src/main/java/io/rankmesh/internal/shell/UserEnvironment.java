@@ -46,12 +46,11 @@ public final class UserEnvironment {
   static void restore(ProcessBuilder process) {
     Map<String, String> inherited = process.environment();
     inherited.keySet().retainAll(VARIABLES.keySet());
-    VARIABLES.forEach(
-        (name, value) -> {
-          if (!value.equals(inherited.get(name))) {
-            inherited.put(name, value);
-          }
-        });
+    VARIABLES.forEach((name, value) -> {
+      if (!value.equals(inherited.get(name))) {
+        inherited.put(name, value);
+      }
+    });
   }
 
   private static Map<String, String> read(Map<String, String> ofJvm) {

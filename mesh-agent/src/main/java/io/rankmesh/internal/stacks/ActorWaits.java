@@ -54,11 +54,10 @@ public final class ActorWaits {
       if (ask.isOpen() && ask.age().compareTo(LONG) >= 0) {
         ask.caller()
             .filter(caller -> caller.world().equals(world))
-            .ifPresent(
-                caller ->
-                    ask.missing().stream()
-                        .mapToObj(rank -> actor(ask.actor(), rank))
-                        .forEach(debtor -> add(caller, debtor)));
+            .ifPresent(caller ->
+                ask.missing().stream()
+                    .mapToObj(rank -> actor(ask.actor(), rank))
+                    .forEach(debtor -> add(caller, debtor)));
       }
     }
     awaited.putAll(peers.awaited());
@@ -146,15 +145,14 @@ public final class ActorWaits {
                     LinkedHashMap::new,
                     Collectors.toList()));
     return byRole.values().stream()
-        .map(
-            ranks ->
-                new RankActivity(
-                    RankSet.of(ranks),
-                    activity,
-                    one.shortest(),
-                    one.longest(),
-                    one.minMessages(),
-                    one.maxMessages()));
+        .map(ranks ->
+            new RankActivity(
+                RankSet.of(ranks),
+                activity,
+                one.shortest(),
+                one.longest(),
+                one.minMessages(),
+                one.maxMessages()));
   }
 
   /** Returns whether each actor of this entry waits for another one. */

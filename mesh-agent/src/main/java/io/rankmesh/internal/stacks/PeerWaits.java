@@ -147,11 +147,10 @@ public final class PeerWaits {
     }
     return missing.stream()
         .filter(actor -> inspected.get(rank(actor)))
-        .map(
-            actor ->
-                new RankActivity(
-                    RankSet.range(rank(actor), rank(actor) + 1),
-                    new Activity.Other("has no actor " + actor.name(), true)));
+        .map(actor ->
+            new RankActivity(
+                RankSet.range(rank(actor), rank(actor) + 1),
+                new Activity.Other("has no actor " + actor.name(), true)));
   }
 
   private static int rank(ActorId actor) {

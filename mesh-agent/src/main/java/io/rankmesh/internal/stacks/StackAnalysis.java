@@ -99,11 +99,10 @@ public final class StackAnalysis {
         .sorted(
             Comparator.<RankActivity, Boolean>comparing(one -> !isIn(deadlock, one))
                 .thenComparing(one -> !programs.isAwaited(one))
-                .thenComparing(
-                    one ->
-                        isCommon(one, all)
-                            && !(one.activity() instanceof Activity.UserThread)
-                            && !holdsUpPeers(one, waits))
+                .thenComparing(one ->
+                    isCommon(one, all)
+                        && !(one.activity() instanceof Activity.UserThread)
+                        && !holdsUpPeers(one, waits))
                 .thenComparing(one -> suspicion(one, waits))
                 .thenComparingInt(one -> one.ranks().size())
                 .thenComparing(RankActivity::longest, Comparator.reverseOrder()))
@@ -121,10 +120,9 @@ public final class StackAnalysis {
   private static boolean isIn(List<ActorId> deadlock, RankActivity one) {
     return one.activity() instanceof Activity.Actor actor
         && deadlock.stream()
-            .anyMatch(
-                member ->
-                    member.name().equals(actor.name())
-                        && one.ranks().contains(member.owner().rank().value()));
+            .anyMatch(member ->
+                member.name().equals(actor.name())
+                    && one.ranks().contains(member.owner().rank().value()));
   }
 
   private static int ranks(List<RankActivity> activities) {
@@ -147,13 +145,10 @@ public final class StackAnalysis {
     List<ActorId> deadlock = waits.deadlock();
     ProgramWaits programs = new ProgramWaits(stacks.activities());
     return stacks.activities().stream()
-        .filter(
-            one ->
-                programs.isAwaited(one)
-                    || waits.peers().awaitedFor(one).compareTo(LONG) >= 0
-                    || (!isCommon(one, all)
-                        && needsAttention(one, LONG)
-                        && !isCommonTask(one, stacks)))
+        .filter(one ->
+            programs.isAwaited(one)
+                || waits.peers().awaitedFor(one).compareTo(LONG) >= 0
+                || (!isCommon(one, all) && needsAttention(one, LONG) && !isCommonTask(one, stacks)))
         .filter(one -> isIn(deadlock, one) || !waits.isWaiting(one))
         .toList();
   }
@@ -200,15 +195,14 @@ public final class StackAnalysis {
     return byRank.values().stream()
         .max(Comparator.comparingInt(List::size))
         .filter(last -> last.size() >= MIN_LAST && 2 * last.size() >= all)
-        .map(
-            last ->
-                new SlowestRank(
-                    last.get(0).slowest(),
-                    last.get(0).actor(),
-                    last.size(),
-                    all,
-                    median(last, AskProgress::slowestTime),
-                    median(last, AskProgress::medianTime)))
+        .map(last ->
+            new SlowestRank(
+                last.get(0).slowest(),
+                last.get(0).actor(),
+                last.size(),
+                all,
+                median(last, AskProgress::slowestTime),
+                median(last, AskProgress::medianTime)))
         .filter(slow -> slow.time().compareTo(slow.othersTime().multipliedBy(2)) > 0);
   }
 

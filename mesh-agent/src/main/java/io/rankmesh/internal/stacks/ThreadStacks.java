@@ -58,12 +58,11 @@ public final class ThreadStacks {
           .add('"' + thread.getName() + '"');
     }
     List<String> lines = new ArrayList<>();
-    names.forEach(
-        (frames, threads) -> {
-          String idle = frames.isEmpty() ? " runs none of your code, as an idle pool does" : "";
-          lines.add("thread " + String.join(", ", threads) + ":" + idle);
-          frames.forEach(frame -> lines.add("    at " + frame));
-        });
+    names.forEach((frames, threads) -> {
+      String idle = frames.isEmpty() ? " runs none of your code, as an idle pool does" : "";
+      lines.add("thread " + String.join(", ", threads) + ":" + idle);
+      frames.forEach(frame -> lines.add("    at " + frame));
+    });
     return String.join("\n", lines);
   }
 

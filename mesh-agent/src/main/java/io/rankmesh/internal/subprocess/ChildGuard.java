@@ -177,12 +177,11 @@ final class ChildGuard implements AutoCloseable {
   private void endWatchdogs() {
     for (GuardProcess old : replaced) {
       Processes.exitOf(old.process())
-          .thenAccept(
-              code -> {
-                if (code != 0) {
-                  orphans.end(old.mark());
-                }
-              });
+          .thenAccept(code -> {
+            if (code != 0) {
+              orphans.end(old.mark());
+            }
+          });
     }
     replaced.clear();
   }

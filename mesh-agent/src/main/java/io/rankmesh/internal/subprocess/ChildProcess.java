@@ -63,11 +63,10 @@ public final class ChildProcess {
     this.orphans = orphans;
     this.exit =
         Processes.exitOf(process)
-            .thenCompose(
-                exited -> {
-                  exitedAt = isStoppedByHost ? Optional.empty() : Optional.of(WallClock.now());
-                  return tree.whenStopped();
-                })
+            .thenCompose(exited -> {
+              exitedAt = isStoppedByHost ? Optional.empty() : Optional.of(WallClock.now());
+              return tree.whenStopped();
+            })
             .thenCompose(exited -> orphans.end(process.exitValue() == 0))
             .exceptionally(this::onNotCleanedUp)
             .thenCompose(alone -> pipes.finish())

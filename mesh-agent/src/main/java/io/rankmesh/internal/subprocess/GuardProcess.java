@@ -136,11 +136,10 @@ final class GuardProcess {
   }
 
   private void send(String line) {
-    write(
-        input -> {
-          input.write((line + "\n").getBytes(UTF_8));
-          input.flush();
-        });
+    write(input -> {
+      input.write((line + "\n").getBytes(UTF_8));
+      input.flush();
+    });
   }
 
   private interface Write {
@@ -148,14 +147,13 @@ final class GuardProcess {
   }
 
   private void write(Write write) {
-    writer.execute(
-        () -> {
-          try {
-            write.to(process.getOutputStream());
-          } catch (IOException e) {
-            // The guard has exited. Its replacement is notified of all children.
-          }
-        });
+    writer.execute(() -> {
+      try {
+        write.to(process.getOutputStream());
+      } catch (IOException e) {
+        // The guard has exited. Its replacement is notified of all children.
+      }
+    });
   }
 
   /** Returns the script without comments and indentation, because {@code ps} shows it. */

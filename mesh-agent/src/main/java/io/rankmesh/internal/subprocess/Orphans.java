@@ -56,11 +56,10 @@ final class Orphans {
     CompletableFuture<Void> closed = pipes.exited();
     Duration timeout = isCleanExit ? pipes.output().filterTimeout() : Duration.ZERO;
     return CompletableFuture.anyOf(closed, AwakeClock.after(INTERVAL))
-        .thenCompose(
-            first ->
-                closed.isDone() || timeout.isZero() || stopped.isDone()
-                    ? killHolders(closed)
-                    : awaitFilters(closed, AwakeClock.after(timeout)))
+        .thenCompose(first ->
+            closed.isDone() || timeout.isZero() || stopped.isDone()
+                ? killHolders(closed)
+                : awaitFilters(closed, AwakeClock.after(timeout)))
         .thenCompose(done -> reaper.end(mark));
   }
 
@@ -90,12 +89,11 @@ final class Orphans {
       CompletableFuture<Void> closed, CompletableFuture<?> deadline) {
     return reaper
         .find(mark)
-        .thenCompose(
-            orphans ->
-                killAllButFilters(orphans)
-                    ? CompletableFuture.anyOf(closed, stopped, deadline, AwakeClock.after(INTERVAL))
-                        .thenCompose(first -> afterInterval(closed, deadline))
-                    : completedFuture(null));
+        .thenCompose(orphans ->
+            killAllButFilters(orphans)
+                ? CompletableFuture.anyOf(closed, stopped, deadline, AwakeClock.after(INTERVAL))
+                    .thenCompose(first -> afterInterval(closed, deadline))
+                : completedFuture(null));
   }
 
   private CompletableFuture<Void> afterInterval(

@@ -63,24 +63,22 @@ final class ParentThreads implements AutoCloseable {
     permits.acquireUninterruptibly();
     CompletableFuture<Void> deadline = AwakeClock.after(timeout);
     try {
-      threads.execute(
-          () -> {
-            try {
-              T process = launch.run();
-              if (!result.complete(process)) {
-                kill.accept(process);
-              }
-            } catch (Throwable e) {
-              result.completeExceptionally(e);
-            }
-          });
-      deadline.thenRun(
-          () ->
-              result.completeExceptionally(
-                  new IOException(
-                      "the system has not started the process within "
-                          + timeout.toSeconds()
-                          + " s; check the file systems of the program and its directory")));
+      threads.execute(() -> {
+        try {
+          T process = launch.run();
+          if (!result.complete(process)) {
+            kill.accept(process);
+          }
+        } catch (Throwable e) {
+          result.completeExceptionally(e);
+        }
+      });
+      deadline.thenRun(() ->
+          result.completeExceptionally(
+              new IOException(
+                  "the system has not started the process within "
+                      + timeout.toSeconds()
+                      + " s; check the file systems of the program and its directory")));
       return result.join();
     } catch (RejectedExecutionException e) {
       throw new IOException("its host is shutting down", e);

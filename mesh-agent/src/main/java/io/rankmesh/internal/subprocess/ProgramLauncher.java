@@ -65,9 +65,8 @@ public final class ProgramLauncher {
     group.ifPresent(peers -> variables.putAll(peers.variables(UserEnvironment.variables())));
     program
         .variables()
-        .forEach(
-            (name, value) ->
-                variables.put(NativeText.fromPortable(name), NativeText.fromPortable(value)));
+        .forEach((name, value) ->
+            variables.put(NativeText.fromPortable(name), NativeText.fromPortable(value)));
     variables.putAll(identity);
     Optional<String> preferred = Optional.ofNullable(variables.remove("PWD"));
     Optional<String> chosen = directory.or(() -> preferred.filter(ShellCommand::isAccessible));

@@ -76,11 +76,10 @@ class BlockedProcsTest {
     stop.expectMessage(
         TestHost.ended(new ProcTermination(TRAIN.proc(0), new Abandoned(), Step.KILLED)));
     host.exits.expectMessage(TestHost.exited(TRAIN.proc(0), new Abandoned(), WHY));
-    host.exits.awaitAssert(
-        () -> {
-          assertThat(host.ends).hasValue(1);
-          return host;
-        });
+    host.exits.awaitAssert(() -> {
+      assertThat(host.ends).hasValue(1);
+      return host;
+    });
   }
 
   @Test

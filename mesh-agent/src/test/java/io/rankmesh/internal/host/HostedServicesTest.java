@@ -151,11 +151,10 @@ class HostedServicesTest {
     awaitEarlierWork(0);
     assertThat(steps(0)).containsExactly("load");
 
-    Waiting.untilAsserted(
-        () -> {
-          planToDelete(0, RankSet.none());
-          assertThat(steps(0)).containsExactly("load", "close", "delete");
-        });
+    Waiting.untilAsserted(() -> {
+      planToDelete(0, RankSet.none());
+      assertThat(steps(0)).containsExactly("load", "close", "delete");
+    });
     awaitEarlierWork(0);
     assertThat(steps(0)).containsExactly("load", "close", "delete");
 
@@ -597,16 +596,15 @@ class HostedServicesTest {
   }
 
   private Behavior<String> member(int rank) {
-    return Behaviors.setup(
-        context -> {
-          members.put(rank, context.getSelf());
-          step("start", rank);
-          return Behaviors.receive(String.class)
-              .onMessageEquals("stop", Behaviors::stopped)
-              .onMessageEquals("work", () -> stepOfMember("work", rank))
-              .onSignal(PostStop.class, stopped -> stepOfMember("stop", rank))
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      members.put(rank, context.getSelf());
+      step("start", rank);
+      return Behaviors.receive(String.class)
+          .onMessageEquals("stop", Behaviors::stopped)
+          .onMessageEquals("work", () -> stepOfMember("work", rank))
+          .onSignal(PostStop.class, stopped -> stepOfMember("stop", rank))
+          .build();
+    });
   }
 
   private Behavior<String> stepOfMember(String name, int rank) {

@@ -149,11 +149,10 @@ class LeasedProcsTest {
   void aLocalActorDoesNotStartAfterExpiry() {
     AtomicBoolean hasStarted = new AtomicBoolean();
     Behavior<String> actor =
-        Behaviors.setup(
-            context -> {
-              hasStarted.set(true);
-              return Behaviors.empty();
-            });
+        Behaviors.setup(context -> {
+          hasStarted.set(true);
+          return Behaviors.empty();
+        });
     ActorGuard<String> guard =
         new ActorGuard<>(
             TRAIN.proc(0).actor("a", 0), () -> false, Optional.empty(), Optional.empty());

@@ -175,12 +175,11 @@ class ReadUsageTest {
   void findsTheBusyLocalRanks() {
     spawnLocal(3);
     Behavior<String> busy =
-        Behaviors.receive(
-            (context, message) -> {
-              IntStream.range(0, 10_000).forEach(i -> System.nanoTime());
-              context.getSelf().tell(message);
-              return Behaviors.same();
-            });
+        Behaviors.receive((context, message) -> {
+          IntStream.range(0, 10_000).forEach(i -> System.nanoTime());
+          context.getSelf().tell(message);
+          return Behaviors.same();
+        });
     ActorRef<String> actor = Waiting.get(local(1).spawn("busy", String.class, busy));
     actor.tell("again");
     blockedActor(2)
@@ -192,13 +191,12 @@ class ReadUsageTest {
               }
             });
 
-    Waiting.untilAsserted(
-        () -> {
-          List<Usage> sample = sample();
-          assertThat(own(sample, 0)).containsEntry(CPU, 0.0);
-          assertThat(own(sample, 1).get(CPU)).isPositive();
-          assertThat(own(sample, 2).get(CPU)).isPositive();
-        });
+    Waiting.untilAsserted(() -> {
+      List<Usage> sample = sample();
+      assertThat(own(sample, 0)).containsEntry(CPU, 0.0);
+      assertThat(own(sample, 1).get(CPU)).isPositive();
+      assertThat(own(sample, 2).get(CPU)).isPositive();
+    });
   }
 
   @Test
@@ -245,15 +243,14 @@ class ReadUsageTest {
     caller.receiveMessage();
     byte[] kept = new byte[20_000_000];
 
-    Waiting.untilAsserted(
-        () -> {
-          System.gc();
-          local(0).agent().tell(new IntrospectMessage.ReadUsage(caller.getRef()));
-          Map<Measure, Double> values = caller.receiveMessage().values();
-          assertThat(values).containsOnlyKeys(HEAP, GC, TRAFFIC, WAIT);
-          assertThat(values.get(HEAP)).isGreaterThan(kept.length);
-          assertThat(values.get(GC)).isPositive();
-        });
+    Waiting.untilAsserted(() -> {
+      System.gc();
+      local(0).agent().tell(new IntrospectMessage.ReadUsage(caller.getRef()));
+      Map<Measure, Double> values = caller.receiveMessage().values();
+      assertThat(values).containsOnlyKeys(HEAP, GC, TRAFFIC, WAIT);
+      assertThat(values.get(HEAP)).isGreaterThan(kept.length);
+      assertThat(values.get(GC)).isPositive();
+    });
   }
 
   @Test

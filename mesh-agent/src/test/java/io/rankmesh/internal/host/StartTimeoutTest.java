@@ -236,10 +236,9 @@ class StartTimeoutTest {
   }
 
   private void awaitState(ChildState state) {
-    host.exits.awaitAssert(
-        () -> {
-          assertThat(host.list()).extracting(HostProc::state).containsExactly(state);
-          return state;
-        });
+    host.exits.awaitAssert(() -> {
+      assertThat(host.list()).extracting(HostProc::state).containsExactly(state);
+      return state;
+    });
   }
 }

@@ -355,11 +355,10 @@ final class TestHost implements AutoCloseable {
   CountDownLatch holdUpStarts() {
     CountDownLatch held = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
-    onStarterThread(
-        () -> {
-          held.countDown();
-          Waiting.await(release);
-        });
+    onStarterThread(() -> {
+      held.countDown();
+      Waiting.await(release);
+    });
     Waiting.await(held);
     return release;
   }

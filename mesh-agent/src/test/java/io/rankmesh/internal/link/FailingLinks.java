@@ -11,10 +11,9 @@ public final class FailingLinks {
   public static void fail(Links links, String address) {
     links
         .to(address)
-        .report(
-            (sender, now) -> {
-              throw new IllegalStateException("a defect");
-            });
+        .report((sender, now) -> {
+          throw new IllegalStateException("a defect");
+        });
   }
 
   /** Keeps the link to this address from sending what {@code action} posts, until it returns. */

@@ -68,11 +68,10 @@ class AskTransfersTest {
         3,
         Request.class,
         ports ->
-            Behaviors.receiveMessage(
-                request -> {
-                  asked.getRef().tell(request);
-                  return Behaviors.same();
-                }));
+            Behaviors.receiveMessage(request -> {
+              asked.getRef().tell(request);
+              return Behaviors.same();
+            }));
     return world;
   }
 

@@ -127,11 +127,10 @@ class AwaitedMessagesTest {
     proc.spawn(
         "receiver",
         String.class,
-        Behaviors.receiveMessage(
-            text -> {
-              Waiting.await(released);
-              return text.equals("stop") ? Behaviors.stopped() : Behaviors.same();
-            }));
+        Behaviors.receiveMessage(text -> {
+          Waiting.await(released);
+          return text.equals("stop") ? Behaviors.stopped() : Behaviors.same();
+        }));
     return proc.actor("receiver");
   }
 

@@ -107,13 +107,12 @@ class CastAsksTest {
           rank,
           Question.class,
           ports ->
-              Behaviors.receiveMessage(
-                  question -> {
-                    Waiting.await(released);
-                    question.replyTo().tell(mine);
-                    question.replyTo().tell("again");
-                    return Behaviors.stopped();
-                  }));
+              Behaviors.receiveMessage(question -> {
+                Waiting.await(released);
+                question.replyTo().tell(mine);
+                question.replyTo().tell("again");
+                return Behaviors.stopped();
+              }));
     }
 
     ask("");
@@ -183,11 +182,10 @@ class CastAsksTest {
         rank,
         Question.class,
         ports ->
-            Behaviors.receiveMessage(
-                question -> {
-                  question.replyTo().tell("<" + question.text() + " " + rank + ">");
-                  return Behaviors.same();
-                }));
+            Behaviors.receiveMessage(question -> {
+              question.replyTo().tell("<" + question.text() + " " + rank + ">");
+              return Behaviors.same();
+            }));
   }
 
   /** Starts an actor that ends when it is asked. */

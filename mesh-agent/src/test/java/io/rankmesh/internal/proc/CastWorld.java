@@ -67,11 +67,10 @@ final class CastWorld {
         rank,
         messages,
         ports ->
-            Behaviors.receiveMessage(
-                message -> {
-                  heard.getRef().tell(new Heard(rank, message, ports.currentCast()));
-                  return Behaviors.same();
-                }));
+            Behaviors.receiveMessage(message -> {
+              heard.getRef().tell(new Heard(rank, message, ports.currentCast()));
+              return Behaviors.same();
+            }));
     return heard;
   }
 

@@ -105,11 +105,10 @@ class CastsTest {
         Integer.class,
         own -> {
           ports.complete(own);
-          return Behaviors.receiveMessage(
-              number -> {
-                wasCast.getRef().tell(own.currentCast().isPresent());
-                return Behaviors.same();
-              });
+          return Behaviors.receiveMessage(number -> {
+            wasCast.getRef().tell(own.currentCast().isPresent());
+            return Behaviors.same();
+          });
         });
 
     world.caster.cast(world.of(Slice.ofRank(CastWorld.SHAPE, 1)), 1);
@@ -203,12 +202,11 @@ class CastsTest {
           rank,
           Integer.class,
           ports ->
-              Behaviors.receiveMessage(
-                  number -> {
-                    Waiting.await(released);
-                    heard.getRef().tell(number);
-                    return Behaviors.stopped();
-                  }));
+              Behaviors.receiveMessage(number -> {
+                Waiting.await(released);
+                heard.getRef().tell(number);
+                return Behaviors.stopped();
+              }));
 
       Waiting.get(world.caster.deliver(member, spawn));
       world.caster.cast(member, -1);
@@ -285,9 +283,8 @@ class CastsTest {
     world.caster.scatter(world.all(), rank -> "to " + world.id.proc(rank));
 
     assertThat(world.returned.receiveSeveralMessages(3))
-        .allSatisfy(
-            back ->
-                assertThat(back.message()).isEqualTo("to " + back.destination().owner().owner()));
+        .allSatisfy(back ->
+            assertThat(back.message()).isEqualTo("to " + back.destination().owner().owner()));
   }
 
   @Test

@@ -109,15 +109,14 @@ class CastsToManyNodesTest {
           .spawn(
               "worker",
               Object.class,
-              Behaviors.receiveMessage(
-                  message -> {
-                    probe.getRef().tell(message);
-                    if (message instanceof Ask ask) {
-                      Waiting.await(held.getOrDefault(self, new CountDownLatch(0)));
-                      ask.replyTo().tell(value);
-                    }
-                    return Behaviors.same();
-                  }));
+              Behaviors.receiveMessage(message -> {
+                probe.getRef().tell(message);
+                if (message instanceof Ask ask) {
+                  Waiting.await(held.getOrDefault(self, new CountDownLatch(0)));
+                  ask.replyTo().tell(value);
+                }
+                return Behaviors.same();
+              }));
     }
     caster.cast(all(), -1);
     heard.forEach(probe -> probe.expectMessage(-1));

@@ -100,12 +100,11 @@ class CastsUnderExpiringEchoesTest {
         rank,
         Integer.class,
         ports ->
-            Behaviors.receiveMessage(
-                number -> {
-                  handled.get(rank).add(number);
-                  work(rank == 1 ? 200 : 0);
-                  return Behaviors.same();
-                }));
+            Behaviors.receiveMessage(number -> {
+              handled.get(rank).add(number);
+              work(rank == 1 ? 200 : 0);
+              return Behaviors.same();
+            }));
   }
 
   /** Delays one member, so that epochs end between the two. */

@@ -71,11 +71,10 @@ class DeliveryTest {
   void startActor() {
     handled = kit.createTestProbe(String.class);
     Behavior<String> behavior =
-        Behaviors.receiveMessage(
-            text -> {
-              handled.getRef().tell(text);
-              return Behaviors.same();
-            });
+        Behaviors.receiveMessage(text -> {
+          handled.getRef().tell(text);
+          return Behaviors.same();
+        });
     actor =
         kit.spawn(
             Behaviors.intercept(

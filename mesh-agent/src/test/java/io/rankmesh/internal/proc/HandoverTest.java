@@ -291,12 +291,11 @@ class HandoverTest {
   }
 
   private Behavior<Object> busy() {
-    return Behaviors.receiveMessage(
-        message -> {
-          heard.getRef().tell(message);
-          Waiting.await(released);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      heard.getRef().tell(message);
+      Waiting.await(released);
+      return Behaviors.same();
+    });
   }
 
   /** Sends a number by name, and casts the next one. */

@@ -79,12 +79,11 @@ class HeadersTest {
                 name,
                 Integer.class,
                 ports ->
-                    Behaviors.receiveMessage(
-                        message -> {
-                          received.getRef().tell(ports.currentHeaders());
-                          handler.accept(ports, message);
-                          return Behaviors.same();
-                        })));
+                    Behaviors.receiveMessage(message -> {
+                      received.getRef().tell(ports.currentHeaders());
+                      handler.accept(ports, message);
+                      return Behaviors.same();
+                    })));
     return proc.actor(name);
   }
 

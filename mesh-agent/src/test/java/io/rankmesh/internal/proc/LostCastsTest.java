@@ -127,11 +127,10 @@ class LostCastsTest {
         1,
         Integer.class,
         ports ->
-            Behaviors.receiveMessage(
-                number -> {
-                  Waiting.await(released);
-                  return Behaviors.stopped();
-                }));
+            Behaviors.receiveMessage(number -> {
+              Waiting.await(released);
+              return Behaviors.stopped();
+            }));
     castAndWait(10);
 
     released.countDown();
@@ -167,12 +166,11 @@ class LostCastsTest {
         rank,
         Integer.class,
         ports ->
-            Behaviors.receiveMessage(
-                number -> {
-                  Waiting.await(released);
-                  heard.getRef().tell(new Heard(rank, number, ports.currentCast()));
-                  return Behaviors.same();
-                }));
+            Behaviors.receiveMessage(number -> {
+              Waiting.await(released);
+              heard.getRef().tell(new Heard(rank, number, ports.currentCast()));
+              return Behaviors.same();
+            }));
     return heard;
   }
 

@@ -275,13 +275,12 @@ class LostNodesTest {
   }
 
   private Behavior<Integer> stuck(CountDownLatch entered) {
-    return Behaviors.receiveMessage(
-        number -> {
-          entered.countDown();
-          Waiting.await(released);
-          numbers.getRef().tell(number);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(number -> {
+      entered.countDown();
+      Waiting.await(released);
+      numbers.getRef().tell(number);
+      return Behaviors.same();
+    });
   }
 
   private List<FailureCause> reasons(int count) {

@@ -101,11 +101,10 @@ class MessagesByNameTest {
         answering.open(
             String.class,
             there.kit.spawn(
-                Behaviors.receiveMessage(
-                    port -> {
-                      answering.send(PortId.parse(port), 42);
-                      return Behaviors.same();
-                    })));
+                Behaviors.receiveMessage(port -> {
+                  answering.send(PortId.parse(port), 42);
+                  return Behaviors.same();
+                })));
     TestProbe<Integer> answers = here.probe(Integer.class);
 
     client.send(question, client.open(Integer.class, answers.getRef()).toString());
@@ -411,27 +410,24 @@ class MessagesByNameTest {
   }
 
   private Behavior<Integer> passOn() {
-    return Behaviors.receiveMessage(
-        number -> {
-          numbers.getRef().tell(number);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(number -> {
+      numbers.getRef().tell(number);
+      return Behaviors.same();
+    });
   }
 
   private static Behavior<Integer> stuck(CountDownLatch released) {
-    return Behaviors.receiveMessage(
-        number -> {
-          Waiting.await(released);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(number -> {
+      Waiting.await(released);
+      return Behaviors.same();
+    });
   }
 
   private Behavior<Integer> stopAt(int last, CountDownLatch released) {
-    return Behaviors.receiveMessage(
-        number -> {
-          Waiting.await(released);
-          numbers.getRef().tell(number);
-          return number == last ? Behaviors.stopped() : Behaviors.same();
-        });
+    return Behaviors.receiveMessage(number -> {
+      Waiting.await(released);
+      numbers.getRef().tell(number);
+      return number == last ? Behaviors.stopped() : Behaviors.same();
+    });
   }
 }

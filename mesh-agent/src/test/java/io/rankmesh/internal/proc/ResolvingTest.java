@@ -391,11 +391,10 @@ class ResolvingTest {
     CountDownLatch released = new CountDownLatch(1);
     near.agent.tell(
         new ProcMessage.Snapshot(
-            here.callback(
-                snapshot -> {
-                  blocked.countDown();
-                  Waiting.await(released);
-                })));
+            here.callback(snapshot -> {
+              blocked.countDown();
+              Waiting.await(released);
+            })));
     Waiting.await(blocked); // or the agent may still route the first message to the predecessor
     NodeProc predecessor = here.proc(far.id.toString(), 0);
     client.send(port, "2");
@@ -416,13 +415,12 @@ class ResolvingTest {
     AtomicBoolean isSending = new AtomicBoolean(true);
     CountDownLatch resent = new CountDownLatch(2);
     client.onReturned(
-        here.callback(
-            returned -> {
-              if (isSending.get()) {
-                client.send(nobody, "again");
-                resent.countDown();
-              }
-            }));
+        here.callback(returned -> {
+          if (isSending.get()) {
+            client.send(nobody, "again");
+            resent.countDown();
+          }
+        }));
     client.send(nobody, "waits for the address");
     near.system.expectMessageClass(SystemMessage.Resolve.class);
 

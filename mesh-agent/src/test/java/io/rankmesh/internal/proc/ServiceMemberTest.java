@@ -131,16 +131,14 @@ class ServiceMemberTest {
   void aBadMessageThatEndsAWatchedChildAlsoRestartsItAtOnce() {
     start(
         declare(
-            Behaviors.setup(
-                context -> {
-                  ActorRef<Object> child = context.spawnAnonymous(worker());
-                  context.watch(child);
-                  return Behaviors.receiveMessage(
-                      message -> {
-                        child.tell(message);
-                        return Behaviors.same();
-                      });
-                })));
+            Behaviors.setup(context -> {
+              ActorRef<Object> child = context.spawnAnonymous(worker());
+              context.watch(child);
+              return Behaviors.receiveMessage(message -> {
+                child.tell(message);
+                return Behaviors.same();
+              });
+            })));
 
     cast("bad");
 
@@ -202,15 +200,14 @@ class ServiceMemberTest {
             Behaviors.withStash(
                 10,
                 stash ->
-                    Behaviors.receiveMessage(
-                        message -> {
-                          if (message.equals("unstash")) {
-                            stash.stash(1);
-                            return stash.unstashAll(Behaviors.same());
-                          }
-                          handled.ref().tell(message);
-                          return Behaviors.same();
-                        }))));
+                    Behaviors.receiveMessage(message -> {
+                      if (message.equals("unstash")) {
+                        stash.stash(1);
+                        return stash.unstashAll(Behaviors.same());
+                      }
+                      handled.ref().tell(message);
+                      return Behaviors.same();
+                    }))));
 
     cast("unstash", 2);
 
@@ -239,14 +236,13 @@ class ServiceMemberTest {
   }
 
   private Behavior<Object> pooled() {
-    return Behaviors.receiveMessage(
-        message -> {
-          if ((message instanceof Question question ? question.text() : message).equals("bad")) {
-            throw new IllegalArgumentException("malformed");
-          }
-          handled.ref().tell(message);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      if ((message instanceof Question question ? question.text() : message).equals("bad")) {
+        throw new IllegalArgumentException("malformed");
+      }
+      handled.ref().tell(message);
+      return Behaviors.same();
+    });
   }
 
   private Question inPool(String text) {
@@ -366,10 +362,9 @@ class ServiceMemberTest {
   void noCallerGetsTheExceptionOfAnother() {
     start(
         declare(
-            Behaviors.receiveMessage(
-                message -> {
-                  throw new IllegalArgumentException(((Question) message).text());
-                })));
+            Behaviors.receiveMessage(message -> {
+              throw new IllegalArgumentException(((Question) message).text());
+            })));
 
     List<Answers> asks = IntStream.range(0, 3000).mapToObj(i -> ask("<" + i + ">")).toList();
 
@@ -511,12 +506,11 @@ class ServiceMemberTest {
               if (writesAtStart) {
                 writer.write();
               }
-              return Behaviors.receiveMessage(
-                  message -> {
-                    writer.write();
-                    handled.ref().tell(message);
-                    return Behaviors.same();
-                  });
+              return Behaviors.receiveMessage(message -> {
+                writer.write();
+                handled.ref().tell(message);
+                return Behaviors.same();
+              });
             });
     PreparedValue value =
         new Preparations(1, 0, getClass().getClassLoader())
@@ -675,13 +669,12 @@ class ServiceMemberTest {
   void isFailingAfterRepeatedFailedStartsUntilItHasRecovered() {
     start(
         declare(
-            Behaviors.setup(
-                context -> {
-                  if (starts.get() <= 3) {
-                    throw new IllegalStateException("disk full");
-                  }
-                  return worker();
-                })));
+            Behaviors.setup(context -> {
+              if (starts.get() <= 3) {
+                throw new IllegalStateException("disk full");
+              }
+              return worker();
+            })));
 
     passTimeUntil(State.Serving.class);
 
@@ -723,13 +716,12 @@ class ServiceMemberTest {
   void aMemberWhoseRestartIsSlowNoLongerServes() {
     start(
         declare(
-            Behaviors.setup(
-                context -> {
-                  if (starts.get() > 1) {
-                    Waiting.await(released);
-                  }
-                  return worker();
-                })));
+            Behaviors.setup(context -> {
+              if (starts.get() > 1) {
+                Waiting.await(released);
+              }
+              return worker();
+            })));
 
     cast("bad");
 
@@ -765,37 +757,35 @@ class ServiceMemberTest {
 
   /** Reports each message and answers questions, except for the texts that it treats specially. */
   private Behavior<Object> worker() {
-    return Behaviors.receiveMessage(
-        message -> {
-          Object text = message instanceof Question question ? question.text() : message;
-          if (text.equals("bad")) {
-            throw new IllegalArgumentException("malformed");
-          } else if (text.equals("stop")) {
-            return Behaviors.stopped();
-          } else if (text.equals("block")) {
-            Waiting.await(released);
-          } else {
-            handled.ref().tell(text);
-          }
-          if (message instanceof Question question && !text.equals("unanswered")) {
-            question.replyTo().tell(question.text());
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      Object text = message instanceof Question question ? question.text() : message;
+      if (text.equals("bad")) {
+        throw new IllegalArgumentException("malformed");
+      } else if (text.equals("stop")) {
+        return Behaviors.stopped();
+      } else if (text.equals("block")) {
+        Waiting.await(released);
+      } else {
+        handled.ref().tell(text);
+      }
+      if (message instanceof Question question && !text.equals("unanswered")) {
+        question.replyTo().tell(question.text());
+      }
+      return Behaviors.same();
+    });
   }
 
   private Behavior<Object> stashingUntilWritten() {
     return Behaviors.withStash(
         10,
         stash ->
-            Behaviors.receiveMessage(
-                message -> {
-                  if (message.equals("written")) {
-                    return stash.unstashAll(worker());
-                  }
-                  stash.stash(message);
-                  return Behaviors.same();
-                }));
+            Behaviors.receiveMessage(message -> {
+              if (message.equals("written")) {
+                return stash.unstashAll(worker());
+              }
+              stash.stash(message);
+              return Behaviors.same();
+            }));
   }
 
   private ServiceSpec<Object> declare(Behavior<Object> behavior) {
@@ -804,12 +794,11 @@ class ServiceMemberTest {
         "part=1",
         Object.class,
         spawn ->
-            Behaviors.setup(
-                context -> {
-                  self = context.getSelf();
-                  starts.incrementAndGet();
-                  return behavior;
-                }));
+            Behaviors.setup(context -> {
+              self = context.getSelf();
+              starts.incrementAndGet();
+              return behavior;
+            }));
   }
 
   private void start(ServiceSpec<Object> service) {
@@ -833,9 +822,8 @@ class ServiceMemberTest {
 
   private boolean isMemberRunning() {
     return proc.settle().actors().stream()
-        .anyMatch(
-            it ->
-                it.actor().name().equals(SERVICE.name()) && it.status() instanceof Status.Running);
+        .anyMatch(it ->
+            it.actor().name().equals(SERVICE.name()) && it.status() instanceof Status.Running);
   }
 
   private void pass(Duration time) {

@@ -115,12 +115,11 @@ class SlowMembersTest {
         rank,
         String.class,
         ports ->
-            Behaviors.receiveMessage(
-                text -> {
-                  slow.getRef().tell(text);
-                  Waiting.await(released);
-                  return Behaviors.same();
-                }));
+            Behaviors.receiveMessage(text -> {
+              slow.getRef().tell(text);
+              Waiting.await(released);
+              return Behaviors.same();
+            }));
     Waiting.get(world.caster.deliver(world.of(rank), "first"));
     slow.expectMessage("first");
   }

@@ -127,12 +127,10 @@ final class TestNode implements AutoCloseable {
 
   /** Waits until each message that this node has sent was handled or returned. */
   void awaitOutcomes() {
-    Waiting.untilAsserted(
-        () ->
-            assertThat(report().links())
-                .allSatisfy(
-                    link ->
-                        assertThat(link.begun() + link.returnedCount()).isEqualTo(link.posted())));
+    Waiting.untilAsserted(() ->
+        assertThat(report().links())
+            .allSatisfy(
+                link -> assertThat(link.begun() + link.returnedCount()).isEqualTo(link.posted())));
   }
 
   /** Waits until this node keeps no message that it has sent, and no request. */
@@ -142,12 +140,11 @@ final class TestNode implements AutoCloseable {
 
   /** Waits until this many messages are in mailboxes of the peer, and none is in transit. */
   void awaitInMailboxes(TestNode peer, int count) {
-    Waiting.untilAsserted(
-        () -> {
-          LinkStats link = statsOf(peer).orElseThrow();
-          assertThat(link.waiting()).isEqualTo(count);
-          assertThat(link.begun() + link.returnedCount() + count).isEqualTo(link.posted());
-        });
+    Waiting.untilAsserted(() -> {
+      LinkStats link = statsOf(peer).orElseThrow();
+      assertThat(link.waiting()).isEqualTo(count);
+      assertThat(link.begun() + link.returnedCount() + count).isEqualTo(link.posted());
+    });
   }
 
   @Override

@@ -47,11 +47,10 @@ class UnusedLinksTest {
     released.countDown();
     Waiting.get(waiting);
     Waiting.get(client.deliver(quick, "second"));
-    Waiting.untilAsserted(
-        () ->
-            assertThat(here.links.port(new Target(moved, 1)).whyClosed())
-                .as("a planned stop is forgotten too")
-                .containsInstanceOf(NoSuchName.class));
+    Waiting.untilAsserted(() ->
+        assertThat(here.links.port(new Target(moved, 1)).whyClosed())
+            .as("a planned stop is forgotten too")
+            .containsInstanceOf(NoSuchName.class));
   }
 
   /** Returns the inbox of an actor that blocks until it is released. */
@@ -59,11 +58,10 @@ class UnusedLinksTest {
     proc.spawn(
         "worker",
         String.class,
-        Behaviors.receiveMessage(
-            message -> {
-              Waiting.await(released);
-              return Behaviors.same();
-            }));
+        Behaviors.receiveMessage(message -> {
+          Waiting.await(released);
+          return Behaviors.same();
+        }));
     PortId port = proc.client().open(String.class, proc.node.probe(String.class).ref());
     // On a busy machine, the first connection can take longer than the delivery timeout.
     Waiting.until(

@@ -134,13 +134,12 @@ class LeasePeriodTest {
     Children.exitOf(children.sh("kill -STOP " + guard.pid()));
     try {
       Waiting.get(
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 0; i < 10_000; i++) { // more than a pipe holds
-                  remaining = LONG.plusSeconds(i);
-                  period.renew();
-                }
-              }));
+          CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 10_000; i++) { // more than a pipe holds
+              remaining = LONG.plusSeconds(i);
+              period.renew();
+            }
+          }));
     } finally {
       guard.destroyForcibly();
     }
@@ -164,13 +163,11 @@ class LeasePeriodTest {
     File commandLine = new File("/proc/" + guard().pid() + "/cmdline");
 
     // The command line is incomplete while the process starts.
-    Waiting.untilAsserted(
-        () -> {
-          String centiseconds = contentOf(commandLine).replaceFirst("(?s).*mesh-guard", "").trim();
-          assertThat(centiseconds).containsOnlyDigits();
-          assertThat(Duration.ofMillis(10 * Long.parseLong(centiseconds)))
-              .isBetween(earliest, latest);
-        });
+    Waiting.untilAsserted(() -> {
+      String centiseconds = contentOf(commandLine).replaceFirst("(?s).*mesh-guard", "").trim();
+      assertThat(centiseconds).containsOnlyDigits();
+      assertThat(Duration.ofMillis(10 * Long.parseLong(centiseconds))).isBetween(earliest, latest);
+    });
   }
 
   private static Duration uptime() throws IOException {

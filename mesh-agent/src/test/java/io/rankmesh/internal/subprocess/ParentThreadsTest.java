@@ -54,11 +54,10 @@ class ParentThreadsTest {
   void aChildOfAnEndedParentDoesNotRun() throws Exception {
     record Launch(Path thread, List<String> command) {}
     FutureTask<Launch> prepared =
-        new FutureTask<>(
-            () ->
-                new Launch(
-                    Path.of("/proc/thread-self").toRealPath(),
-                    ShellCommand.tiedToThisThread(List.of("echo", "ran"))));
+        new FutureTask<>(() ->
+            new Launch(
+                Path.of("/proc/thread-self").toRealPath(),
+                ShellCommand.tiedToThisThread(List.of("echo", "ran"))));
     new Thread(prepared).start();
     Launch launch = prepared.get();
     Waiting.until("the end of the thread", () -> Files.notExists(launch.thread()));

@@ -110,13 +110,12 @@ class ParentWatchTest {
   }
 
   private static CompletableFuture<List<String>> twoLines(RandomAccessFile fifo) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            return List.of(fifo.readLine(), fifo.readLine());
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    return CompletableFuture.supplyAsync(() -> {
+      try {
+        return List.of(fifo.readLine(), fifo.readLine());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
   }
 }

@@ -80,12 +80,11 @@ class ProcLauncherTest {
   void aChildOutlivesTheLaunchingThread() throws Exception {
     CompletableFuture<ChildProcess> child = new CompletableFuture<>();
     FutureTask<Path> launch =
-        new FutureTask<>(
-            () -> {
-              child.complete(children.sh("echo up; read line"));
-              children.nextLine();
-              return Path.of("/proc/thread-self").toRealPath();
-            });
+        new FutureTask<>(() -> {
+          child.complete(children.sh("echo up; read line"));
+          children.nextLine();
+          return Path.of("/proc/thread-self").toRealPath();
+        });
     new Thread(launch).start();
     Path thread = launch.get();
     Waiting.until("the end of the thread", () -> Files.notExists(thread));

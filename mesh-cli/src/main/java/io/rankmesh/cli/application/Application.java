@@ -131,11 +131,9 @@ public record Application(List<Path> classPath, String mainClass) {
     Method main =
         Stream.concat(Stream.of(type.getMethods()), Stream.of(type.getDeclaredMethods()))
             .filter(method -> method.getName().equals("main"))
-            .filter(
-                method ->
-                    method.getParameterCount() == 0
-                        || Arrays.equals(
-                            method.getParameterTypes(), new Class<?>[] {String[].class}))
+            .filter(method ->
+                method.getParameterCount() == 0
+                    || Arrays.equals(method.getParameterTypes(), new Class<?>[] {String[].class}))
             .max(Comparator.comparingInt(Method::getParameterCount))
             .orElseThrow(() -> new IllegalArgumentException(mainClass + " has no main method"));
     main.setAccessible(true);

@@ -30,10 +30,9 @@ final class SourceFile {
   static Code compile(Path file, Path build) throws IOException {
     ToolProvider javac =
         ToolProvider.findFirst("javac")
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        file + ": this Java has no compiler; set JAVA_HOME to a JDK"));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    file + ": this Java has no compiler; set JAVA_HOME to a JDK"));
     // getOrCreateWorld compares the name of this directory, so it must be the same in each run.
     Path classes = Files.createDirectory(build.resolve("classes"));
     String[] arguments = {

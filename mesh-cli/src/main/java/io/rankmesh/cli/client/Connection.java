@@ -126,10 +126,9 @@ public final class Connection implements AutoCloseable {
     }
     List<CompletableFuture<Boolean>> attempts =
         seeds.stream()
-            .map(
-                seed ->
-                    CompletableFuture.supplyAsync(
-                        () -> isListening(URI.create(seed)), Background.EXECUTOR))
+            .map(seed ->
+                CompletableFuture.supplyAsync(
+                    () -> isListening(URI.create(seed)), Background.EXECUTOR))
             .toList();
     return attempts.stream().anyMatch(CompletableFuture::join);
   }

@@ -156,13 +156,12 @@ public abstract class MeshCommand implements Callable<Integer> {
     }
     return worlds.stream()
         .findFirst()
-        .or(
-            () ->
-                orFinished
-                    ? Await.value(mesh.admin().finishedWorlds()).stream()
-                        .findFirst()
-                        .map(FinishedWorld::world)
-                    : Optional.empty())
+        .or(() ->
+            orFinished
+                ? Await.value(mesh.admin().finishedWorlds()).stream()
+                    .findFirst()
+                    .map(FinishedWorld::world)
+                : Optional.empty())
         .orElseThrow(() -> new MeshException("no worlds exist"));
   }
 
@@ -195,13 +194,12 @@ public abstract class MeshCommand implements Callable<Integer> {
    */
   protected static KnownWorld findOrFinished(Mesh mesh, WorldId name, Optional<String> id) {
     return Await.value(KnownWorld.find(mesh, name, id))
-        .orElseThrow(
-            () ->
-                id.isEmpty()
-                    ? unknown(mesh, name)
-                    : new MeshException(
-                        "world %s: no finished world has id %s; omit --id to list the ids"
-                            .formatted(name, id.get())));
+        .orElseThrow(() ->
+            id.isEmpty()
+                ? unknown(mesh, name)
+                : new MeshException(
+                    "world %s: no finished world has id %s; omit --id to list the ids"
+                        .formatted(name, id.get())));
   }
 
   private static MeshException unknown(Mesh mesh, WorldId name) {

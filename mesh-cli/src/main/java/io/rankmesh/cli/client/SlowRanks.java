@@ -17,20 +17,18 @@ public final class SlowRanks {
   public static void report(
       Mesh mesh, SnapshotFilter worlds, CompletableFuture<?> operation, Consumer<String> log) {
     Background.after(Duration.ofMillis(DELAY_MS))
-        .execute(
-            () -> {
-              if (!operation.isDone()) {
-                print(mesh, worlds, log);
-              }
-            });
+        .execute(() -> {
+          if (!operation.isDone()) {
+            print(mesh, worlds, log);
+          }
+        });
   }
 
   private static void print(Mesh mesh, SnapshotFilter worlds, Consumer<String> log) {
     mesh.snapshot(worlds)
-        .thenAccept(
-            snapshot ->
-                snapshot.worlds().stream()
-                    .flatMap(world -> world.pending().stream())
-                    .forEach(pending -> log.accept(pending.toString())));
+        .thenAccept(snapshot ->
+            snapshot.worlds().stream()
+                .flatMap(world -> world.pending().stream())
+                .forEach(pending -> log.accept(pending.toString())));
   }
 }

@@ -45,12 +45,11 @@ public final class StopProgress {
       return;
     }
     mesh.snapshot(SnapshotFilter.all())
-        .thenAccept(
-            system ->
-                system.worlds().stream()
-                    .filter(world -> worlds.test(world.world()))
-                    .map(this::text)
-                    .forEach(log));
+        .thenAccept(system ->
+            system.worlds().stream()
+                .filter(world -> worlds.test(world.world()))
+                .map(this::text)
+                .forEach(log));
     reportAfter(INTERVAL);
   }
 

@@ -117,13 +117,12 @@ public final class HostCommand extends NodeCommand {
                         probe.handleWith(
                             Flow.fromSinkAndSource(Sink.ignore(), Source.empty()), system),
                     system))
-        .exceptionally(
-            failure -> {
-              if (!Cluster.get(system).isTerminated()) {
-                System.err.println("host: can't listen at --ready-port " + port + ": " + failure);
-              }
-              return Done.getInstance();
-            });
+        .exceptionally(failure -> {
+          if (!Cluster.get(system).isTerminated()) {
+            System.err.println("host: can't listen at --ready-port " + port + ": " + failure);
+          }
+          return Done.getInstance();
+        });
   }
 
   /** {@code mesh host drain}. */

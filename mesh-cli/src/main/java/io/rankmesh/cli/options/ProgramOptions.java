@@ -75,11 +75,10 @@ public final class ProgramOptions {
   public List<String> variableSetting() {
     Map<String, String> inherited = UserEnvironment.variables();
     return variables().entrySet().stream()
-        .map(
-            one ->
-                one.getValue().equals(inherited.get(one.getKey()))
-                    ? one.getKey()
-                    : one.getKey() + "=" + one.getValue())
+        .map(one ->
+            one.getValue().equals(inherited.get(one.getKey()))
+                ? one.getKey()
+                : one.getKey() + "=" + one.getValue())
         .toList();
   }
 

@@ -107,13 +107,12 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
    * waiting for the ends of lines, unless prefixed lines share a terminal or another destination.
    */
   public void expectOneRank() {
-    consoles.forEach(
-        (console, destination) -> {
-          boolean isShared = stdout.equals(stderr) || console.kind() == Console.Kind.TERMINAL;
-          if (!hasPrefixes || !isShared) {
-            destination.use(new SingleRank(console.writer(), hasPrefixes));
-          }
-        });
+    consoles.forEach((console, destination) -> {
+      boolean isShared = stdout.equals(stderr) || console.kind() == Console.Kind.TERMINAL;
+      if (!hasPrefixes || !isShared) {
+        destination.use(new SingleRank(console.writer(), hasPrefixes));
+      }
+    });
   }
 
   /** Declares that the hosts are in this JVM, so the user sees what LOCAL procs print. */

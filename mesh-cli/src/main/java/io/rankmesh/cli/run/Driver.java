@@ -95,11 +95,10 @@ public final class Driver implements UserProgram {
     if (!LastShutdownHook.add(this::onExit)) {
       messages.say("warning: on this JVM, the worlds may stop before your shutdown hooks end");
     }
-    Mesh.connectThrough(
-        attach -> {
-          exitWithoutMesh.complete(Optional.empty());
-          return mesh.join().connect(attach);
-        });
+    Mesh.connectThrough(attach -> {
+      exitWithoutMesh.complete(Optional.empty());
+      return mesh.join().connect(attach);
+    });
     Thread thread = new Thread(() -> finish(codeOf(run)), "mesh-run");
     thread.setDaemon(true);
     thread.start();
@@ -188,14 +187,12 @@ public final class Driver implements UserProgram {
    */
   private static boolean isInsideMesh() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames
-                    .map(StackWalker.StackFrame::getClassName)
-                    .anyMatch(
-                        type ->
-                            type.startsWith("io.rankmesh.internal.proc.")
-                                || type.contains(".actor.ActorSystemImpl")));
+        .walk(frames ->
+            frames
+                .map(StackWalker.StackFrame::getClassName)
+                .anyMatch(type ->
+                    type.startsWith("io.rankmesh.internal.proc.")
+                        || type.contains(".actor.ActorSystemImpl")));
   }
 
   private void end(int exitCode) {

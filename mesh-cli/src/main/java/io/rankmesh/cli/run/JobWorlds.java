@@ -78,14 +78,13 @@ record JobWorlds(String id, Duration gracePeriod) {
   CompletableFuture<Void> markFailed(Mesh mesh, String cause) {
     return mesh.admin()
         .finishedWorlds()
-        .thenAccept(
-            all -> {
-              List<FinishedWorld> own =
-                  all.stream().filter(one -> filter().matches(one.last())).toList();
-              own.stream()
-                  .filter(one -> stoppedTogether(one.finishedAt(), own.get(0).finishedAt()))
-                  .forEach(one -> mesh.admin().markFailed(one, cause));
-            });
+        .thenAccept(all -> {
+          List<FinishedWorld> own =
+              all.stream().filter(one -> filter().matches(one.last())).toList();
+          own.stream()
+              .filter(one -> stoppedTogether(one.finishedAt(), own.get(0).finishedAt()))
+              .forEach(one -> mesh.admin().markFailed(one, cause));
+        });
   }
 
   /**
@@ -138,13 +137,12 @@ record JobWorlds(String id, Duration gracePeriod) {
   private CompletableFuture<Done> forEach(
       Mesh mesh, Function<WorldId, CompletableFuture<?>> action) {
     return mesh.snapshot(filter())
-        .thenCompose(
-            snapshot ->
-                CompletableFuture.allOf(
-                    snapshot.worlds().stream()
-                        .map(WorldSnapshot::world)
-                        .map(action)
-                        .toArray(CompletableFuture[]::new)))
+        .thenCompose(snapshot ->
+            CompletableFuture.allOf(
+                snapshot.worlds().stream()
+                    .map(WorldSnapshot::world)
+                    .map(action)
+                    .toArray(CompletableFuture[]::new)))
         .thenApply(all -> Done.getInstance());
   }
 }

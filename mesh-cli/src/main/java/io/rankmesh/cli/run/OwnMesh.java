@@ -75,15 +75,14 @@ final class OwnMesh implements RunMesh {
     Mesh mesh = started.orElseThrow().mesh();
     AtomicBoolean isOpen = new AtomicBoolean(true);
     connections.incrementAndGet();
-    return mesh.onClose(
-        () -> {
-          // The nodes stay until the JVM exits, because they hold the ranks' last output.
-          if (isOpen.getAndSet(false) && connections.decrementAndGet() == 0) {
-            CompletableFuture.anyOf(worlds.stop(mesh), mesh.whenTerminated())
-                .exceptionally(reportedByRun -> null)
-                .join();
-          }
-        });
+    return mesh.onClose(() -> {
+      // The nodes stay until the JVM exits, because they hold the ranks' last output.
+      if (isOpen.getAndSet(false) && connections.decrementAndGet() == 0) {
+        CompletableFuture.anyOf(worlds.stop(mesh), mesh.whenTerminated())
+            .exceptionally(reportedByRun -> null)
+            .join();
+      }
+    });
   }
 
   @Override

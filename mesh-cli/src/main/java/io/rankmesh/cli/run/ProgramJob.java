@@ -87,17 +87,15 @@ final class ProgramJob implements UserProgram {
       return CompletableFuture.completedFuture(StopRequest.TERMINATION.exitCode());
     }
     return mesh.events(own, this::onEvent)
-        .thenCompose(
-            subscription -> {
-              events.complete(subscription);
-              subscription.whenTerminated().whenComplete((done, lost) -> onMeshLost(lost));
-              return mesh.requestWorld(spec);
-            })
-        .thenCompose(
-            done -> {
-              onAccepted(mesh);
-              return Futures.always(failures.exitCode(), this::warnAboutUnreadInput);
-            });
+        .thenCompose(subscription -> {
+          events.complete(subscription);
+          subscription.whenTerminated().whenComplete((done, lost) -> onMeshLost(lost));
+          return mesh.requestWorld(spec);
+        })
+        .thenCompose(done -> {
+          onAccepted(mesh);
+          return Futures.always(failures.exitCode(), this::warnAboutUnreadInput);
+        });
   }
 
   /**

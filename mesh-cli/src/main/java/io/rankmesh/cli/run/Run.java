@@ -371,11 +371,10 @@ final class Run {
   }
 
   private CompletableFuture<Done> orSay(String problem, CompletableFuture<Done> action) {
-    return action.exceptionally(
-        failure -> {
-          messages.say(problem + ": " + Throwables.message(failure));
-          return Done.getInstance();
-        });
+    return action.exceptionally(failure -> {
+      messages.say(problem + ": " + Throwables.message(failure));
+      return Done.getInstance();
+    });
   }
 
   /**

@@ -145,11 +145,10 @@ final class FullScreen implements AutoCloseable {
     while (isOpen) {
       Optional<String> key = readKey(reader, keys);
       CompletableFuture<Boolean> handled = new CompletableFuture<>();
-      post(
-          () -> {
-            hasQuit = key.filter(pressed -> onKey(view, pressed)).isEmpty();
-            handled.complete(!hasQuit);
-          });
+      post(() -> {
+        hasQuit = key.filter(pressed -> onKey(view, pressed)).isEmpty();
+        handled.complete(!hasQuit);
+      });
       isOpen = handled.join();
     }
   }

@@ -157,10 +157,9 @@ final class OverviewPane {
   /** Returns the selected rank or world in one line. */
   String selection() {
     return world()
-        .map(
-            world ->
-                rank.map(number -> OverviewText.rank(world, number))
-                    .orElse(world.world().name() + ", shape " + world.world().shape()))
+        .map(world ->
+            rank.map(number -> OverviewText.rank(world, number))
+                .orElse(world.world().name() + ", shape " + world.world().shape()))
         .orElse("");
   }
 

@@ -122,12 +122,11 @@ final class TopSession {
 
   private void showIfLate(CompletableFuture<?> reply, TopView view) {
     Background.after(Duration.ofMillis(LATE_MS), screen::post)
-        .execute(
-            () -> {
-              if (!reply.isDone()) {
-                view.showNoReply("waiting for the control plane");
-              }
-            });
+        .execute(() -> {
+          if (!reply.isDone()) {
+            view.showNoReply("waiting for the control plane");
+          }
+        });
   }
 
   private void awaitChange() {

@@ -271,10 +271,8 @@ final class TopView {
     Instant at = pane.overview().at();
     String time = TIME.format(at.atZone(zone));
     return noReply
-        .map(
-            reason ->
-                new AttributedString(
-                    "NO REPLY since " + time + ": " + reason, AttributedStyle.INVERSE))
+        .map(reason ->
+            new AttributedString("NO REPLY since " + time + ": " + reason, AttributedStyle.INVERSE))
         .orElseGet(() -> new AttributedString(time + "  " + OverviewText.summary(pane.overview())));
   }
 

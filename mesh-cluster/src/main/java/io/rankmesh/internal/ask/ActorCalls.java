@@ -107,15 +107,14 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
       return CompletableFuture.completedFuture(first);
     }
     return stop(world.agents(IntStream.of(silent).map(i -> agents.ranks()[i])), Duration.ZERO)
-        .thenApply(
-            second ->
-                ValueMesh.of(
-                    agents.size(),
-                    i -> {
-                      int again = Arrays.binarySearch(silent, i);
-                      boolean hasReplied = again >= 0 && !isSilent(second.replies().get(again));
-                      return hasReplied ? aborted(second.replies().get(again)) : replies.get(i);
-                    }))
+        .thenApply(second ->
+            ValueMesh.of(
+                agents.size(),
+                i -> {
+                  int again = Arrays.binarySearch(silent, i);
+                  boolean hasReplied = again >= 0 && !isSilent(second.replies().get(again));
+                  return hasReplied ? aborted(second.replies().get(again)) : replies.get(i);
+                }))
         .thenApply(Gathered::new);
   }
 
@@ -175,17 +174,15 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
         .router()
         .outbox()
         .flush(world.members(name, ranks), timeout)
-        .thenCompose(
-            flushed -> {
-              var stopped = stop(IntStream.of(chosen), timeout);
-              onStop.accept(stopped);
-              return stopped;
-            })
+        .thenCompose(flushed -> {
+          var stopped = stop(IntStream.of(chosen), timeout);
+          onStop.accept(stopped);
+          return stopped;
+        })
         .thenApply(this::unlessTerminating)
-        .thenApply(
-            stopped ->
-                StopReport.of(
-                    stopped.replies(), i -> world.id().proc(chosen[i]).actor(name, 0), timeout));
+        .thenApply(stopped ->
+            StopReport.of(
+                stopped.replies(), i -> world.id().proc(chosen[i]).actor(name, 0), timeout));
   }
 
   /** Returns the status of the actor according to the agents of these ranks, in rank order. */
@@ -198,15 +195,11 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
             replyTo -> new ResourceMessage.GetRankStatus(new ResourceName(name), replyTo));
     return ask(agents, query, world.settings().inspectTimeout())
         .thenApply(this::unlessTerminating)
-        .thenApply(
-            all ->
-                ValueMesh.of(
-                    agents.size(),
-                    i ->
-                        status(
-                            agents.member(i).owner().actor(name, 0),
-                            all.replies().get(i),
-                            before)));
+        .thenApply(all ->
+            ValueMesh.of(
+                agents.size(),
+                i ->
+                    status(agents.member(i).owner().actor(name, 0), all.replies().get(i), before)));
   }
 
   /** Throws if the replies would blame ranks for the termination of this node. */

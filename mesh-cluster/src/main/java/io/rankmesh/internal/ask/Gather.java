@@ -170,20 +170,17 @@ public final class Gather<R, T> implements WorldWatch.Listener {
     world.watch().add(this);
     apply(() -> fanout.start(prepare(request, refs)));
     Executor callbacks = ended.isDone() ? Runnable::run : Trace.current().wrap(Callbacks.threads());
-    ended.whenComplete(
-        (done, error) -> {
-          world.watch().remove(this);
-          refs.close(id, handler);
-          result.onCancel = null;
-          timers.forEach(Cancellable::cancel);
-          if (error != null) {
-            telemetry.ifPresent(it -> it.onAbort(error));
-            IntStream.range(0, receipts.length())
-                .mapToObj(this::receipt)
-                .forEach(Receipt::withdraw);
-            callbacks.execute(() -> result.completeExceptionally(new CompletionException(error)));
-          }
-        });
+    ended.whenComplete((done, error) -> {
+      world.watch().remove(this);
+      refs.close(id, handler);
+      result.onCancel = null;
+      timers.forEach(Cancellable::cancel);
+      if (error != null) {
+        telemetry.ifPresent(it -> it.onAbort(error));
+        IntStream.range(0, receipts.length()).mapToObj(this::receipt).forEach(Receipt::withdraw);
+        callbacks.execute(() -> result.completeExceptionally(new CompletionException(error)));
+      }
+    });
   }
 
   private Fanout.Outlet prepare(Request<R, T> request, ReplyRefs refs) {
@@ -208,9 +205,8 @@ public final class Gather<R, T> implements WorldWatch.Listener {
     ActorId caller = request.caller().orElse(Router.CLIENT);
     Cast cast = messages.cast();
     Labels trace = telemetry.map(it -> it.onPrepared(cast.type())).orElse(Labels.none());
-    return new Requests(
-        positions ->
-            cast.send(positions, caller, trace, Optional.of(replyTo), onReturned(refs, id)));
+    return new Requests(positions ->
+        cast.send(positions, caller, trace, Optional.of(replyTo), onReturned(refs, id)));
   }
 
   private Receipt receipt(int position) {

@@ -116,10 +116,9 @@ final class GatherState<R> {
   boolean expectsLoss() {
     return isToAgents()
         || heldBack.stream()
-            .anyMatch(
-                failure ->
-                    failure.cause() instanceof FailureCause.NoSuchName missing
-                        && missing.name().actor().isEmpty());
+            .anyMatch(failure ->
+                failure.cause() instanceof FailureCause.NoSuchName missing
+                    && missing.name().actor().isEmpty());
   }
 
   /**
@@ -184,11 +183,8 @@ final class GatherState<R> {
     CachedRank rank = world.rank(receivers.ranks()[position]);
     String rootCause =
         rank.loss()
-            .or(
-                () ->
-                    rank.proc()
-                        .map(ProcInfo::health)
-                        .filter(ProcHealth.Unreachable.class::isInstance))
+            .or(() ->
+                rank.proc().map(ProcInfo::health).filter(ProcHealth.Unreachable.class::isInstance))
             .map(health -> "proc " + rank.id() + " " + health + "\n  so ")
             .orElse("");
     fail(position, new FailureCause.NoReply(why), rootCause + name(position) + ": " + why);

@@ -43,28 +43,26 @@ public final class Attachment {
     AtomicBoolean hasReply = new AtomicBoolean();
     CompletableFuture<?>[] attempts =
         contacts.stream()
-            .map(
-                contact ->
-                    attempt(
-                        system,
-                        contact,
-                        timeout,
-                        result,
-                        () -> {
-                          // Only the first reply creates a client, because a second client's actors
-                          // would never stop.
-                          if (!hasReply.getAndSet(true) && !result.isDone()) {
-                            result.complete(client(system, contact, contacts, source));
-                          }
-                        }))
+            .map(contact ->
+                attempt(
+                    system,
+                    contact,
+                    timeout,
+                    result,
+                    () -> {
+                      // Only the first reply creates a client, because a second client's actors
+                      // would never stop.
+                      if (!hasReply.getAndSet(true) && !result.isDone()) {
+                        result.complete(client(system, contact, contacts, source));
+                      }
+                    }))
             .toArray(CompletableFuture<?>[]::new);
     Futures.attempt(CompletableFuture.allOf(attempts))
         .thenApply(any -> result.isDone())
-        .thenCompose(
-            isDone ->
-                isDone
-                    ? CompletableFuture.completedFuture(Optional.<String>empty())
-                    : SeedDiagnosis.of(system, contacts))
+        .thenCompose(isDone ->
+            isDone
+                ? CompletableFuture.completedFuture(Optional.<String>empty())
+                : SeedDiagnosis.of(system, contacts))
         .exceptionally(terminated -> Optional.empty())
         .thenAccept(reason -> result.completeExceptionally(noMesh(contacts, reason, timeout)));
     return result;
@@ -84,10 +82,9 @@ public final class Attachment {
     Supplier<CompletableFuture<Void>> comparison =
         () ->
             MeshVersion.conflict(system, contact, timeout)
-                .thenAccept(
-                    conflict ->
-                        conflict.ifPresent(
-                            why -> result.completeExceptionally(new MeshException(why))));
+                .thenAccept(conflict ->
+                    conflict.ifPresent(
+                        why -> result.completeExceptionally(new MeshException(why))));
     var unused = comparison.get(); // fails result if the protocol versions conflict
     return ControlPlaneClient.ping(system, contact, timeout)
         .thenCompose(reply -> comparison.get())
@@ -109,13 +106,12 @@ public final class Attachment {
       List<String> contacts, Optional<String> reason, Duration timeout) {
     return new MeshException(
         "no mesh responds at "
-            + reason.orElseGet(
-                () ->
-                    String.join(" or ", contacts)
-                        + ", although a node is running there; it may have no control plane, still be starting, or need"
-                        + " more than "
-                        + timeout.toMillis()
-                        + " ms (mesh.client.attach-timeout)"));
+            + reason.orElseGet(() ->
+                String.join(" or ", contacts)
+                    + ", although a node is running there; it may have no control plane, still be starting, or need"
+                    + " more than "
+                    + timeout.toMillis()
+                    + " ms (mesh.client.attach-timeout)"));
   }
 
   /**

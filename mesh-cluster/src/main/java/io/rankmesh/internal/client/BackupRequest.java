@@ -77,10 +77,9 @@ public final class BackupRequest {
             jars.thenApplyAsync(
                 files -> write(records, worlds, files), MeshProps.blockingExecutor(system)),
             () -> download.tell(new Stop()))
-        .exceptionally(
-            failure -> {
-              throw new MeshException("backup %s: %s".formatted(file, Throwables.message(failure)));
-            });
+        .exceptionally(failure -> {
+          throw new MeshException("backup %s: %s".formatted(file, Throwables.message(failure)));
+        });
   }
 
   /**
@@ -94,25 +93,21 @@ public final class BackupRequest {
             CodeSettings.from(system.settings().config()), WallClock::now, () -> keepers);
     MessageAdapters<Command> adapters = new MessageAdapters<>();
     Behavior<Command> behavior =
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(
-                    timers -> {
-                      timers.startTimerWithFixedDelay(
-                          new Search(), Duration.ZERO, client.settings().retryInterval());
-                      ActorRef<CodeAgent.Command> loader =
-                          context.spawn(agent, "code", MeshProps.BLOCKING);
-                      loader.tell(load);
-                      ActorRef<CodeMessage.Keepers> replyTo =
-                          adapters.add(context.getSelf(), CodeMessage.Keepers.class, Found::new);
-                      return Behaviors.receive(Command.class)
-                          .onMessage(Search.class, search -> onSearch(replyTo))
-                          .onMessage(
-                              Found.class,
-                              found -> onFound(found.keepers(), () -> loader.tell(load)))
-                          .onMessage(Stop.class, stop -> Behaviors.stopped())
-                          .build();
-                    }));
+        Behaviors.setup(context ->
+            Behaviors.withTimers(timers -> {
+              timers.startTimerWithFixedDelay(
+                  new Search(), Duration.ZERO, client.settings().retryInterval());
+              ActorRef<CodeAgent.Command> loader = context.spawn(agent, "code", MeshProps.BLOCKING);
+              loader.tell(load);
+              ActorRef<CodeMessage.Keepers> replyTo =
+                  adapters.add(context.getSelf(), CodeMessage.Keepers.class, Found::new);
+              return Behaviors.receive(Command.class)
+                  .onMessage(Search.class, search -> onSearch(replyTo))
+                  .onMessage(
+                      Found.class, found -> onFound(found.keepers(), () -> loader.tell(load)))
+                  .onMessage(Stop.class, stop -> Behaviors.stopped())
+                  .build();
+            }));
     return adapters.around(behavior);
   }
 

@@ -44,13 +44,12 @@ public record ChangeRequests(ControlPlaneClient client) {
   private static CompletableFuture<CachedWorld> current(WorldWatch world) {
     return world
         .sync()
-        .thenApply(
-            state -> {
-              if (state.end().isPresent()) {
-                throw new MeshException("world " + state.id() + ": it " + state.end().get().how());
-              }
-              return state;
-            });
+        .thenApply(state -> {
+          if (state.end().isPresent()) {
+            throw new MeshException("world " + state.id() + ": it " + state.end().get().how());
+          }
+          return state;
+        });
   }
 
   private CompletableFuture<List<ProcInfo>> restart(
@@ -104,10 +103,9 @@ public record ChangeRequests(ControlPlaneClient client) {
   private CompletableFuture<RankSet> apply(Change change, ChangeCompleted goal) {
     return client
         .apply(change)
-        .exceptionally(
-            silence -> {
-              throw new MeshException(goal.unanswered(Throwables.message(silence)));
-            })
+        .exceptionally(silence -> {
+          throw new MeshException(goal.unanswered(Throwables.message(silence)));
+        })
         .thenCompose(reply -> await(reply, goal));
   }
 

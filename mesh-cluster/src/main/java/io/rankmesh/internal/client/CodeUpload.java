@@ -226,10 +226,9 @@ public final class CodeUpload {
       WorldSpec spec,
       ClassPathJars code,
       CompletableFuture<WorldSpec> sent) {
-    return Behaviors.setup(
-        context ->
-            Timers.withTimers(
-                timers -> new CodeUpload(context, timers, client, spec, code, sent).start(client)));
+    return Behaviors.setup(context ->
+        Timers.withTimers(
+            timers -> new CodeUpload(context, timers, client, spec, code, sent).start(client)));
   }
 
   private Behavior<Command> start(ControlPlaneClient client) {

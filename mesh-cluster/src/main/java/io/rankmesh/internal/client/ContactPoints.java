@@ -103,19 +103,17 @@ final class ContactPoints {
   Behavior<Command> behavior() {
     MessageAdapters<Command> adapters = new MessageAdapters<>();
     Behavior<Command> behavior =
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(
-                    timers -> {
-                      timers.startTimerWithFixedDelay(new Refresh(), REFRESH);
-                      seeds.stream().skip(1).forEach(node -> identify(node, context));
-                      adapters.add(context.getSelf(), ActorIdentity.class, Identified::new);
-                      ActorRef<ContactList.Contacts> lists =
-                          adapters.add(context.getSelf(), ContactList.Contacts.class, Listed::new);
-                      return Behaviors.receive(Command.class)
-                          .onMessage(Command.class, message -> on(message, context, lists))
-                          .build();
-                    }));
+        Behaviors.setup(context ->
+            Behaviors.withTimers(timers -> {
+              timers.startTimerWithFixedDelay(new Refresh(), REFRESH);
+              seeds.stream().skip(1).forEach(node -> identify(node, context));
+              adapters.add(context.getSelf(), ActorIdentity.class, Identified::new);
+              ActorRef<ContactList.Contacts> lists =
+                  adapters.add(context.getSelf(), ContactList.Contacts.class, Listed::new);
+              return Behaviors.receive(Command.class)
+                  .onMessage(Command.class, message -> on(message, context, lists))
+                  .build();
+            }));
     return adapters.around(behavior);
   }
 
@@ -156,9 +154,8 @@ final class ContactPoints {
   private void search(ActorContext<Command> context, ActorRef<ContactList.Contacts> lists) {
     var self = context.getSelf();
     hosts.forEach(host -> ContactList.ask(context.getSystem(), host, lists));
-    source.ifPresent(
-        from ->
-            from.addresses(context.getSystem()).thenApply(Discovered::new).thenAccept(self::tell));
+    source.ifPresent(from ->
+        from.addresses(context.getSystem()).thenApply(Discovered::new).thenAccept(self::tell));
   }
 
   /**

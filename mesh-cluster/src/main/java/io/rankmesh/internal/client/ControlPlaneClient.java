@@ -267,13 +267,12 @@ public final class ControlPlaneClient {
                 UpsertWorldReply.class,
                 settings.controlPlaneTimeout(),
                 replyTo -> new SystemMessage.UpsertWorld(world, replyTo)))
-        .thenApply(
-            reply -> {
-              if (!(reply instanceof UpsertWorldReply.Accepted)) {
-                withdraw(new WorldRef(spec.id(), uid));
-              }
-              return reply;
-            });
+        .thenApply(reply -> {
+          if (!(reply instanceof UpsertWorldReply.Accepted)) {
+            withdraw(new WorldRef(spec.id(), uid));
+          }
+          return reply;
+        });
   }
 
   /**
@@ -434,13 +433,12 @@ public final class ControlPlaneClient {
                 HistoryReply.class,
                 settings.controlPlaneTimeout(),
                 replyTo -> new SystemMessage.ReadHistory(query, replyTo)))
-        .thenApply(
-            reply -> {
-              if (reply instanceof HistoryReply.NotFound none) {
-                throw new MeshException(none.message());
-              }
-              return type.cast(reply);
-            });
+        .thenApply(reply -> {
+          if (reply instanceof HistoryReply.NotFound none) {
+            throw new MeshException(none.message());
+          }
+          return type.cast(reply);
+        });
   }
 
   /**

@@ -36,35 +36,33 @@ public record FeatureGate(ControlPlaneClient client, String feature, int revisio
   private CompletableFuture<Void> check(
       long startNanos, Duration timeout, List<NodeRevisions.Node> logged) {
     return NodeRevisions.behind(client.system(), client.contact(), revision, CHECK_TIMEOUT)
-        .thenCompose(
-            nodes -> {
-              if (nodes.isEmpty()) {
-                return CompletableFuture.completedFuture(null);
-              }
-              if (client.lifetime().isEnding()) {
-                throw client.lifetime().failure();
-              }
-              if (AwakeClock.since(startNanos).compareTo(timeout) >= 0) {
-                throw new MeshException(
-                    "%s needs a newer Rankmesh on %s; finish the update of all nodes, and try again"
-                        .formatted(feature, describe(nodes)));
-              }
-              if (!nodes.equals(logged)) {
-                LOG.warn("{} waits for a newer Rankmesh on {}", feature, describe(nodes));
-              }
-              return AwakeClock.after(client.settings().retryInterval())
-                  .thenCompose(due -> check(startNanos, timeout, nodes));
-            });
+        .thenCompose(nodes -> {
+          if (nodes.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+          }
+          if (client.lifetime().isEnding()) {
+            throw client.lifetime().failure();
+          }
+          if (AwakeClock.since(startNanos).compareTo(timeout) >= 0) {
+            throw new MeshException(
+                "%s needs a newer Rankmesh on %s; finish the update of all nodes, and try again"
+                    .formatted(feature, describe(nodes)));
+          }
+          if (!nodes.equals(logged)) {
+            LOG.warn("{} waits for a newer Rankmesh on {}", feature, describe(nodes));
+          }
+          return AwakeClock.after(client.settings().retryInterval())
+              .thenCompose(due -> check(startNanos, timeout, nodes));
+        });
   }
 
   private static String describe(List<NodeRevisions.Node> nodes) {
     return nodes.stream()
-        .map(
-            node ->
-                "node %s, which %s"
-                    .formatted(
-                        Addresses.hostAndPort(node.address()),
-                        node.version().map("has "::concat).orElse("does not respond")))
+        .map(node ->
+            "node %s, which %s"
+                .formatted(
+                    Addresses.hostAndPort(node.address()),
+                    node.version().map("has "::concat).orElse("does not respond")))
         .collect(Collectors.joining(", and on "));
   }
 }

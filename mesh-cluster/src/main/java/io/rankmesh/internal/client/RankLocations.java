@@ -58,9 +58,8 @@ public record RankLocations(CachedWorld world) implements Directory {
   public Slice withLabel(Slice slice, String key, String value) {
     Labels wanted = Labels.of(key, value);
     try {
-      return slice.select(
-          rank ->
-              proc(slice.baseRank(rank)).filter(info -> wanted.matches(info.labels())).isPresent());
+      return slice.select(rank ->
+          proc(slice.baseRank(rank)).filter(info -> wanted.matches(info.labels())).isPresent());
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "world %s: no slice has exactly the procs with label %s=%s: %s"
@@ -117,11 +116,10 @@ public record RankLocations(CachedWorld world) implements Directory {
             .filter(failed -> failed.actor().equals(member))
             .reduce((earlier, later) -> later)
             // The exception of a service may quote the request of another caller.
-            .map(
-                last ->
-                    "; it last failed at "
-                        + last.at()
-                        + (isService ? ", see the log there" : ": " + last.cause()))
+            .map(last ->
+                "; it last failed at "
+                    + last.at()
+                    + (isService ? ", see the log there" : ": " + last.cause()))
             .orElse("");
   }
 

@@ -43,14 +43,12 @@ public final class RankSignal {
       ControlPlaneClient client, SnapshotFilter worlds, Signal signal) {
     return client
         .snapshot(worlds)
-        .thenCompose(
-            found ->
-                all(
-                    found.worlds().stream()
-                        .map(
-                            world ->
-                                new RankSignal(client, world, SliceName.all(world.world()), signal)
-                                    .sendToHosts())));
+        .thenCompose(found ->
+            all(
+                found.worlds().stream()
+                    .map(world ->
+                        new RankSignal(client, world, SliceName.all(world.world()), signal)
+                            .sendToHosts())));
   }
 
   private static CompletableFuture<Done> all(Stream<CompletableFuture<?>> replies) {
@@ -72,11 +70,10 @@ public final class RankSignal {
         .<Ack>ask(
             replyTo -> new HostMessage.SignalProcs(id, world.ref(), ranks, signal, replyTo),
             client.settings().retryInterval())
-        .exceptionallyCompose(
-            timeout ->
-                attempts > 1
-                    ? ask(node, ranks, attempts - 1)
-                    : CompletableFuture.failedFuture(noReply(node)));
+        .exceptionallyCompose(timeout ->
+            attempts > 1
+                ? ask(node, ranks, attempts - 1)
+                : CompletableFuture.failedFuture(noReply(node)));
   }
 
   private MeshException noReply(String node) {

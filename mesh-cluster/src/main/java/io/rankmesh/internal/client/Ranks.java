@@ -52,13 +52,12 @@ public record Ranks(List<Integer> chosen) {
     int rank =
         slice
             .rank()
-            .orElseThrow(
-                () ->
-                    new MeshException(
-                        "world %s: it has terminated or never existed, so the ranks of %s are"
-                                .formatted(slice.world(), slice)
-                            + " unknown; select all ranks or a single one, such as "
-                            + slice.world().proc(0)));
+            .orElseThrow(() ->
+                new MeshException(
+                    "world %s: it has terminated or never existed, so the ranks of %s are"
+                            .formatted(slice.world(), slice)
+                        + " unknown; select all ranks or a single one, such as "
+                        + slice.world().proc(0)));
     return new Ranks(List.of(rank));
   }
 
@@ -92,10 +91,9 @@ public record Ranks(List<Integer> chosen) {
   List<String> missing(WorldSnapshot world) {
     return Stream.concat(
             joined(world).stream()
-                .filter(
-                    proc ->
-                        !(proc.health() instanceof ProcHealth.Alive
-                            || proc.health() instanceof ProcHealth.Completed))
+                .filter(proc ->
+                    !(proc.health() instanceof ProcHealth.Alive
+                        || proc.health() instanceof ProcHealth.Completed))
                 .map(proc -> "proc " + proc.proc() + " " + proc.health()),
             pending(world).stream()
                 .filter(run -> run.end().filter(ProcHealth.Completed.class::isInstance).isEmpty())

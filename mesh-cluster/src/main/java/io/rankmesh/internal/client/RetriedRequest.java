@@ -116,13 +116,11 @@ final class RetriedRequest<T> {
       CompletableFuture<T> result) {
     MessageAdapters<Command> adapters = new MessageAdapters<>();
     return adapters.around(
-        Behaviors.setup(
-            context ->
-                Timers.withTimers(
-                    timers ->
-                        new RetriedRequest<>(
-                                context.getSelf(), adapters, timers, controlPlane, request, result)
-                            .start(retry))));
+        Behaviors.setup(context ->
+            Timers.withTimers(timers ->
+                new RetriedRequest<>(
+                        context.getSelf(), adapters, timers, controlPlane, request, result)
+                    .start(retry))));
   }
 
   private Behavior<Command> start(Duration retry) {

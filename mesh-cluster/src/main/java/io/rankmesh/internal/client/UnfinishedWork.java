@@ -105,12 +105,11 @@ public final class UnfinishedWork implements Extension {
    */
   public Executor newHandlerQueue() {
     Executor threads = Callbacks.threads();
-    return new SerialExecutor(
-        calls -> {
-          RunningHandler handler = new RunningHandler();
-          runningHandlers.add(handler);
-          threads.execute(() -> handler.run(calls));
-        });
+    return new SerialExecutor(calls -> {
+      RunningHandler handler = new RunningHandler();
+      runningHandlers.add(handler);
+      threads.execute(() -> handler.run(calls));
+    });
   }
 
   /**

@@ -198,14 +198,13 @@ public record WorldClient(WorldWatch watch, Router router, Directory directory) 
                 .classicSystem()
                 .actorSelection(path)
                 .resolveOne(settings().askTimeout()))
-        .whenComplete(
-            (actor, notFound) -> {
-              if (notFound == null) {
-                result.complete(Adapter.toTyped(actor));
-              } else {
-                fail.run();
-              }
-            });
+        .whenComplete((actor, notFound) -> {
+          if (notFound == null) {
+            result.complete(Adapter.toTyped(actor));
+          } else {
+            fail.run();
+          }
+        });
     return result;
   }
 }

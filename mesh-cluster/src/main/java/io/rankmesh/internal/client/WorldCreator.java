@@ -36,25 +36,22 @@ public record WorldCreator(ControlPlaneClient client) {
       CompletableFuture<WorldWatch> result) {
     WorldRef ref = new WorldRef(spec.id(), WorldUid.random());
     upsert(spec, ref)
-        .thenCompose(
-            reply -> {
-              if (reply instanceof NameTaken taken && mayBeFreed(spec, sinceNanos, before, taken)) {
-                return AwakeClock.after(client.settings().retryInterval())
-                    .thenRun(
-                        () -> {
-                          if (!result.isDone()) {
-                            create(spec, sinceNanos, Optional.of(taken), result);
-                          }
-                        });
-              }
-              requireAccepted(reply);
-              return awaitLive(spec, client.watch(ref)).thenAccept(result::complete);
-            })
-        .exceptionally(
-            failure -> {
-              result.completeExceptionally(Throwables.unwrap(failure));
-              return null;
-            });
+        .thenCompose(reply -> {
+          if (reply instanceof NameTaken taken && mayBeFreed(spec, sinceNanos, before, taken)) {
+            return AwakeClock.after(client.settings().retryInterval())
+                .thenRun(() -> {
+                  if (!result.isDone()) {
+                    create(spec, sinceNanos, Optional.of(taken), result);
+                  }
+                });
+          }
+          requireAccepted(reply);
+          return awaitLive(spec, client.watch(ref)).thenAccept(result::complete);
+        })
+        .exceptionally(failure -> {
+          result.completeExceptionally(Throwables.unwrap(failure));
+          return null;
+        });
   }
 
   /**
@@ -83,13 +80,12 @@ public record WorldCreator(ControlPlaneClient client) {
     WorldCreation goal = new WorldCreation(spec, client.settings());
     return WorldWaiter.follow(watch, goal)
         .thenApply(live -> watch)
-        .exceptionallyCompose(
-            failure -> {
-              CompletableFuture<?> stopped = stop(watch.ref(), Optional.of(watch));
-              return goal.hasTimedOutInSilence()
-                  ? CompletableFuture.failedFuture(failure)
-                  : stopped.thenCompose(any -> CompletableFuture.failedFuture(failure));
-            });
+        .exceptionallyCompose(failure -> {
+          CompletableFuture<?> stopped = stop(watch.ref(), Optional.of(watch));
+          return goal.hasTimedOutInSilence()
+              ? CompletableFuture.failedFuture(failure)
+              : stopped.thenCompose(any -> CompletableFuture.failedFuture(failure));
+        });
   }
 
   /**
@@ -122,16 +118,15 @@ public record WorldCreator(ControlPlaneClient client) {
         inTime, limit, () -> inTime.completeExceptionally(new MeshException(late)));
     client
         .upsert(spec, ref.uid(), creator.map(WorldWatch::subscriber))
-        .whenComplete(
-            (reply, failure) -> {
-              boolean isInTime =
-                  failure == null ? inTime.complete(reply) : inTime.completeExceptionally(failure);
-              if (!(reply instanceof UpsertWorldReply.Accepted)) {
-                creator.ifPresent(WorldWatch::abandon);
-              } else if (!isInTime) {
-                stop(ref, creator);
-              }
-            });
+        .whenComplete((reply, failure) -> {
+          boolean isInTime =
+              failure == null ? inTime.complete(reply) : inTime.completeExceptionally(failure);
+          if (!(reply instanceof UpsertWorldReply.Accepted)) {
+            creator.ifPresent(WorldWatch::abandon);
+          } else if (!isInTime) {
+            stop(ref, creator);
+          }
+        });
     return inTime;
   }
 
@@ -142,11 +137,10 @@ public record WorldCreator(ControlPlaneClient client) {
   private CompletableFuture<?> stop(WorldRef world, Optional<WorldWatch> watch) {
     return client
         .stop(world)
-        .exceptionally(
-            silence -> {
-              watch.ifPresent(WorldWatch::abandon);
-              return null;
-            });
+        .exceptionally(silence -> {
+          watch.ifPresent(WorldWatch::abandon);
+          return null;
+        });
   }
 
   private static Done requireAccepted(UpsertWorldReply reply) {
@@ -165,33 +159,29 @@ public record WorldCreator(ControlPlaneClient client) {
   public CompletableFuture<WorldWatch> getOrCreate(WorldSpec spec) {
     return WorldWaiter.poll(
             client, new WorldAcquisition(spec, client.settings()), () -> existing(spec))
-        .thenCompose(
-            found ->
-                found.map(new WorldLookup(client)::settled).orElseGet(() -> createShared(spec)));
+        .thenCompose(found ->
+            found.map(new WorldLookup(client)::settled).orElseGet(() -> createShared(spec)));
   }
 
   private CompletableFuture<WorldAcquisition.State> existing(WorldSpec spec) {
     return client
         .compare(spec)
-        .thenCompose(
-            comparison ->
-                comparison instanceof WorldComparison.Exists
-                    ? client
-                        .snapshot(spec.id())
-                        .thenApply(world -> new WorldAcquisition.State(comparison, world))
-                    : CompletableFuture.completedFuture(
-                        new WorldAcquisition.State(comparison, Optional.empty())));
+        .thenCompose(comparison ->
+            comparison instanceof WorldComparison.Exists
+                ? client
+                    .snapshot(spec.id())
+                    .thenApply(world -> new WorldAcquisition.State(comparison, world))
+                : CompletableFuture.completedFuture(
+                    new WorldAcquisition.State(comparison, Optional.empty())));
   }
 
   /** Creates a world. If another application has created it first, returns that world instead. */
   private CompletableFuture<WorldWatch> createShared(WorldSpec spec) {
     return create(spec)
-        .exceptionallyCompose(
-            failure ->
-                Futures.attempt(client.compare(spec))
-                    .thenApply(now -> now.orElse(null) instanceof WorldComparison.Exists)
-                    .thenCompose(
-                        exists ->
-                            exists ? getOrCreate(spec) : CompletableFuture.failedFuture(failure)));
+        .exceptionallyCompose(failure ->
+            Futures.attempt(client.compare(spec))
+                .thenApply(now -> now.orElse(null) instanceof WorldComparison.Exists)
+                .thenCompose(exists ->
+                    exists ? getOrCreate(spec) : CompletableFuture.failedFuture(failure)));
   }
 }

@@ -66,11 +66,10 @@ public record WorldLookup(ControlPlaneClient client) {
   public CompletableFuture<WorldSnapshot> find(WorldId world) {
     return client
         .snapshot(world)
-        .thenCompose(
-            found ->
-                found
-                    .map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> missing(world).thenCompose(CompletableFuture::failedFuture)));
+        .thenCompose(found ->
+            found
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> missing(world).thenCompose(CompletableFuture::failedFuture)));
   }
 
   private CompletableFuture<MeshException> missing(WorldId world) {

@@ -137,13 +137,12 @@ public final class WorldSubscription {
       ControlPlaneClient client, SnapshotFilter filter, Listener listener) {
     MessageAdapters<Command> adapters = new MessageAdapters<>();
     return adapters.around(
-        Behaviors.setup(
-            context -> {
-              ActorRef<Notification> self =
-                  adapters.add(context.getSelf(), Notification.class, Notified::new);
-              return Timers.withTimers(
-                  timers -> new WorldSubscription(self, timers, client, filter, listener).start());
-            }));
+        Behaviors.setup(context -> {
+          ActorRef<Notification> self =
+              adapters.add(context.getSelf(), Notification.class, Notified::new);
+          return Timers.withTimers(
+              timers -> new WorldSubscription(self, timers, client, filter, listener).start());
+        }));
   }
 
   private Behavior<Command> start() {

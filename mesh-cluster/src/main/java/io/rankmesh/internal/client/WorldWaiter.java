@@ -107,13 +107,11 @@ final class WorldWaiter<S, T> {
       ControlPlaneClient client, Goal<S, T> goal, Source<S> source) {
     CompletableFuture<T> result = client.pending();
     client.start(
-        Behaviors.<Command>setup(
-            context ->
-                Timers.withTimers(
-                    timers ->
-                        new WorldWaiter<>(
-                                context.getSelf(), timers, client.settings(), goal, source, result)
-                            .waiting())),
+        Behaviors.<Command>setup(context ->
+            Timers.withTimers(timers ->
+                new WorldWaiter<>(
+                        context.getSelf(), timers, client.settings(), goal, source, result)
+                    .waiting())),
         "wait");
     return result;
   }

@@ -178,14 +178,13 @@ public final class WorldWatch implements WorldSubscription.Listener {
     subscriber().tell(new WorldSubscription.Sync(synced));
     // The caller's stages must not run on the subscription's thread, which they could block.
     return Futures.always(CompletableFuture.anyOf(terminated, synced), () -> {}, client.executor())
-        .thenApply(
-            any -> {
-              synced.complete(Done.getInstance());
-              if (!state.isCreated()) {
-                terminate(client.whyMissing(ref));
-              }
-              return state;
-            });
+        .thenApply(any -> {
+          synced.complete(Done.getInstance());
+          if (!state.isCreated()) {
+            terminate(client.whyMissing(ref));
+          }
+          return state;
+        });
   }
 
   @Override
@@ -270,10 +269,8 @@ public final class WorldWatch implements WorldSubscription.Listener {
 
   private void logBrokenHosts(WorldSnapshot before, WorldSnapshot after) {
     after.problems().others().stream()
-        .filter(
-            cause ->
-                cause instanceof WorldCause.BrokenHost
-                    && !before.problems().others().contains(cause))
+        .filter(cause ->
+            cause instanceof WorldCause.BrokenHost && !before.problems().others().contains(cause))
         .forEach(broken -> LOG.warn("world {} is waiting for a host; {}", ref.name(), broken));
   }
 
@@ -288,15 +285,14 @@ public final class WorldWatch implements WorldSubscription.Listener {
         diff.after().end().isPresent()
             ? diff.after().ranks().mapToInt(rank -> rank.id().rank().value())
             : diff.ranks().stream();
-    ranks.forEach(
-        rank -> {
-          Optional<ProcInfo> was = before.withOwnNode(rank);
-          Optional<ProcInfo> now = after.withOwnNode(rank);
-          if (!was.map(ProcInfo::incarnation).equals(now.map(ProcInfo::incarnation))) {
-            was.flatMap(after::lossOfNode).ifPresent(links::procLost);
-            now.ifPresent(proc -> links.known(proc.node(), proc.incarnation().nodeUid()));
-          }
-        });
+    ranks.forEach(rank -> {
+      Optional<ProcInfo> was = before.withOwnNode(rank);
+      Optional<ProcInfo> now = after.withOwnNode(rank);
+      if (!was.map(ProcInfo::incarnation).equals(now.map(ProcInfo::incarnation))) {
+        was.flatMap(after::lossOfNode).ifPresent(links::procLost);
+        now.ifPresent(proc -> links.known(proc.node(), proc.incarnation().nodeUid()));
+      }
+    });
   }
 
   /**
@@ -314,11 +310,10 @@ public final class WorldWatch implements WorldSubscription.Listener {
                   return client.stop(ref).thenApply(stopped -> Done.getInstance());
                 });
     client.owned().add(ref);
-    closed.thenRun(
-        () -> {
-          task.cancel();
-          client.owned().remove(ref);
-        });
+    closed.thenRun(() -> {
+      task.cancel();
+      client.owned().remove(ref);
+    });
   }
 
   /**

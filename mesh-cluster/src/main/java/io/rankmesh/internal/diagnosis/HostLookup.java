@@ -51,11 +51,10 @@ public record HostLookup(ControlPlaneClient client, ProcId proc) {
   private Optional<Found> at(WorldSnapshot world, Map<String, HostProcs> hosts) {
     boolean isAwaited = pending(world).stream().anyMatch(rank -> rank.end().isEmpty());
     return hosts.values().stream()
-        .flatMap(
-            host ->
-                host.procs().stream()
-                    .filter(child -> !(isAwaited && child.state().isOver()))
-                    .map(child -> new Found(child.proc(), host.node())))
+        .flatMap(host ->
+            host.procs().stream()
+                .filter(child -> !(isAwaited && child.state().isOver()))
+                .map(child -> new Found(child.proc(), host.node())))
         .filter(found -> found.proc().id().equals(proc))
         .max(Comparator.comparingLong(found -> found.proc().incarnation()));
   }

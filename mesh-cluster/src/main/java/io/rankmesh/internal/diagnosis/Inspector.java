@@ -152,16 +152,15 @@ public final class Inspector {
   public CompletableFuture<WorldStacks> stacks(SliceName where) {
     return new WorldLookup(client)
         .find(where.world())
-        .thenCompose(
-            world -> {
-              Ranks chosen = Ranks.of(where, world);
-              return this.<String, HostMessage, WorldStacks>ask(
-                      hostAgents(world.hosts().stream().map(HostInfo::node)),
-                      (node, replyTo) ->
-                          new HostMessage.ReadStacks(where.world(), chosen.set(), timeout, replyTo),
-                      timeout.multipliedBy(HOST_TO_PROC_TIMEOUT))
-                  .thenApply(replies -> stacks(world, chosen, replies.values()));
-            });
+        .thenCompose(world -> {
+          Ranks chosen = Ranks.of(where, world);
+          return this.<String, HostMessage, WorldStacks>ask(
+                  hostAgents(world.hosts().stream().map(HostInfo::node)),
+                  (node, replyTo) ->
+                      new HostMessage.ReadStacks(where.world(), chosen.set(), timeout, replyTo),
+                  timeout.multipliedBy(HOST_TO_PROC_TIMEOUT))
+              .thenApply(replies -> stacks(world, chosen, replies.values()));
+        });
   }
 
   /** Merges the replies of hosts, and adds the ranks that no host has described. */

@@ -102,19 +102,18 @@ public final class AddressSource {
     } catch (RuntimeException e) { // the method is not on the class path, or can't start
       resolved = CompletableFuture.failedFuture(e);
     }
-    return resolved.handle(
-        (found, failure) -> {
-          if (failure != null) {
-            throw new MeshException(this + " can't be looked up: " + reason(failure));
-          }
-          List<String> addresses =
-              found.getAddresses().stream().map(this::address).distinct().sorted().toList();
-          if (addresses.isEmpty()) {
-            throw new MeshException(
-                this + " lists no addresses: " + method.whyNone.formatted(lookup.serviceName()));
-          }
-          return addresses;
-        });
+    return resolved.handle((found, failure) -> {
+      if (failure != null) {
+        throw new MeshException(this + " can't be looked up: " + reason(failure));
+      }
+      List<String> addresses =
+          found.getAddresses().stream().map(this::address).distinct().sorted().toList();
+      if (addresses.isEmpty()) {
+        throw new MeshException(
+            this + " lists no addresses: " + method.whyNone.formatted(lookup.serviceName()));
+      }
+      return addresses;
+    });
   }
 
   /** Returns why a lookup has failed. */

@@ -14,11 +14,10 @@ public interface Bootstrapper {
   static Bootstrapper load() {
     return ServiceLoader.load(Bootstrapper.class)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "mesh.discovery.source needs io.rankmesh:mesh-bootstrap on the class path;"
-                        + " add that dependency, or use seeds"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "mesh.discovery.source needs io.rankmesh:mesh-bootstrap on the class path;"
+                    + " add that dependency, or use seeds"));
   }
 
   /**

@@ -75,10 +75,8 @@ public final class JoinReporter {
     WaitingReason reason =
         new WaitingReason(self.address().toString(), isControlPlane, isRestarted, settings);
     Behavior<Command> behavior =
-        Behaviors.setup(
-            context ->
-                Timers.withTimers(
-                    timers -> new JoinReporter(context, timers, name, reason).running()));
+        Behaviors.setup(context ->
+            Timers.withTimers(timers -> new JoinReporter(context, timers, name, reason).running()));
     system.systemActorOf(behavior, "mesh-join-reporter", MeshProps.DEFAULT);
   }
 

@@ -136,31 +136,27 @@ public final class SeedDiagnosis {
    */
   private CompletableFuture<Optional<String>> reason(Address seed) {
     return CompletableFuture.supplyAsync(() -> connectionProblem(seed), blocking)
-        .thenCompose(
-            problem ->
-                problem.isPresent()
-                    ? CompletableFuture.completedFuture(problem)
-                    : addressProblem(seed));
+        .thenCompose(problem ->
+            problem.isPresent()
+                ? CompletableFuture.completedFuture(problem)
+                : addressProblem(seed));
   }
 
   private CompletableFuture<Optional<String>> addressProblem(Address seed) {
     return firstToRespond(List.of(seed))
-        .exceptionallyCompose(
-            noResponse ->
-                CompletableFuture.supplyAsync(() -> addresses(seed), blocking)
-                    .thenCompose(this::firstToRespond))
-        .thenApply(
-            found ->
-                found.equals(seed)
-                    ? Optional.<String>empty()
-                    : Optional.of("whose node has a different address; use " + found))
-        .exceptionally(
-            noResponse ->
-                Optional.of(
-                    "which does not respond; a seed must be the address that its node prints at its"
-                        + " start, and the node must be able to connect to "
-                        + system.address()
-                        + ". If both are true, the node may only be busy"));
+        .exceptionallyCompose(noResponse ->
+            CompletableFuture.supplyAsync(() -> addresses(seed), blocking)
+                .thenCompose(this::firstToRespond))
+        .thenApply(found ->
+            found.equals(seed)
+                ? Optional.<String>empty()
+                : Optional.of("whose node has a different address; use " + found))
+        .exceptionally(noResponse ->
+            Optional.of(
+                "which does not respond; a seed must be the address that its node prints at its"
+                    + " start, and the node must be able to connect to "
+                    + system.address()
+                    + ". If both are true, the node may only be busy"));
   }
 
   /** Returns why this program can't exchange messages with a node; empty if it may be able to. */
@@ -308,11 +304,10 @@ public final class SeedDiagnosis {
         .map(Addresses::host)
         .distinct()
         .filter(name -> isOpen(name, port))
-        .flatMap(
-            name ->
-                Stream.of(seed.system(), Addresses.SYSTEM_NAME)
-                    .distinct()
-                    .map(cluster -> new Address("akka", cluster, name, port)))
+        .flatMap(name ->
+            Stream.of(seed.system(), Addresses.SYSTEM_NAME)
+                .distinct()
+                .map(cluster -> new Address("akka", cluster, name, port)))
         .filter(address -> !address.equals(seed))
         .toList();
   }

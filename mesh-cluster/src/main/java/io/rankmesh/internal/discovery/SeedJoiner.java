@@ -110,12 +110,9 @@ public final class SeedJoiner {
       boolean isReturning,
       FormerCluster former) {
     Behavior<Command> behavior =
-        Behaviors.setup(
-            context ->
-                Timers.withTimers(
-                    timers ->
-                        new SeedJoiner(context, timers, name, settings, isReturning, former)
-                            .running()));
+        Behaviors.setup(context ->
+            Timers.withTimers(timers ->
+                new SeedJoiner(context, timers, name, settings, isReturning, former).running()));
     system.systemActorOf(behavior, "mesh-seed-joiner", MeshProps.DEFAULT);
   }
 

@@ -35,11 +35,10 @@ record WaitingReason(
    */
   Optional<String> fault(List<String> listed, Optional<String> silence) {
     if (settings.source().isEmpty()) {
-      return silence.map(
-          nodes ->
-              needsAllNodes()
-                  ? goal() + "; no reply from " + nodes + remedy()
-                  : "waiting for " + nodes);
+      return silence.map(nodes ->
+          needsAllNodes()
+              ? goal() + "; no reply from " + nodes + remedy()
+              : "waiting for " + nodes);
     }
     String lists = goal() + "; " + settings.source().get() + " lists ";
     String all = String.join(", ", listed);

@@ -65,9 +65,8 @@ public final class CreatorProbe implements Membership.Probe {
     return Background.fromAkka(
             Patterns.ask(
                 system.classicSystem().actorSelection(creator.path()), new Identify(0), TIMEOUT))
-        .handle(
-            (reply, timedOut) ->
-                timedOut == null ? presence((ActorIdentity) reply) : Presence.SILENT);
+        .handle((reply, timedOut) ->
+            timedOut == null ? presence((ActorIdentity) reply) : Presence.SILENT);
   }
 
   /**

@@ -184,11 +184,9 @@ public final class LeaseAgent {
       RemovalMargin margin,
       BooleanSupplier isServing,
       Consumer<Leases.State> publish) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new LeaseAgent(context, settings, margin, isServing, publish).running(timers)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers ->
+            new LeaseAgent(context, settings, margin, isServing, publish).running(timers)));
   }
 
   /** Sends a message to the LeaseAgent at a node address, even if that node has restarted. */

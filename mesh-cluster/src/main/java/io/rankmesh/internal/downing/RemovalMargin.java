@@ -150,11 +150,10 @@ final class RemovalMargin {
   /** Returns the other nodes that this one sees leaving. They can't renew its lease any more. */
   synchronized List<String> leaving() {
     return List.copyOf(
-        nodes.names(
-            node ->
-                !node.name().equals(self)
-                    && !ClusterNodes.isUp(node)
-                    && node.status() != Status.JOINING));
+        nodes.names(node ->
+            !node.name().equals(self)
+                && !ClusterNodes.isUp(node)
+                && node.status() != Status.JOINING));
   }
 
   /** Records the terms that another node has stated. */
@@ -223,12 +222,11 @@ final class RemovalMargin {
   /** Returns this node's reports of the lost hosts whose ranks may still be waited for. */
   synchronized List<Report> reports(long nowNs) {
     List<Report> reports = new ArrayList<>();
-    peers.forEach(
-        (host, peer) -> {
-          if (peer.witnesses.isPresent() && !untilAllStopped(peer, nowNs).isZero()) {
-            reports.add(new Report(host, confirmedLeft(peer, nowNs), peer.terms));
-          }
-        });
+    peers.forEach((host, peer) -> {
+      if (peer.witnesses.isPresent() && !untilAllStopped(peer, nowNs).isZero()) {
+        reports.add(new Report(host, confirmedLeft(peer, nowNs), peer.terms));
+      }
+    });
     return reports;
   }
 

@@ -75,19 +75,15 @@ public final class ArteryTermination extends ExtensionId<Extension> {
    * {@code delay}. Run it as a system actor, because those outlive Artery.
    */
   private static Behavior<Step> closer(ExtendedActorSystem system, Duration delay) {
-    return Behaviors.setup(
-        context -> {
-          context.watchWith(Adapter.toTyped(system.guardian()), Step.TERMINATING);
-          return Behaviors.receiveMessage(
-              step -> {
-                if (step == Step.OVERDUE) {
-                  system
-                      .actorSelection(CONNECTIONS)
-                      .tell(PoisonPill.getInstance(), ActorRef.noSender());
-                }
-                context.scheduleOnce(delay, context.getSelf(), Step.OVERDUE);
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.setup(context -> {
+      context.watchWith(Adapter.toTyped(system.guardian()), Step.TERMINATING);
+      return Behaviors.receiveMessage(step -> {
+        if (step == Step.OVERDUE) {
+          system.actorSelection(CONNECTIONS).tell(PoisonPill.getInstance(), ActorRef.noSender());
+        }
+        context.scheduleOnce(delay, context.getSelf(), Step.OVERDUE);
+        return Behaviors.same();
+      });
+    });
   }
 }

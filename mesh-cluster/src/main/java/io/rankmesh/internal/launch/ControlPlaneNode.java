@@ -141,14 +141,13 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
   private static void stopIfNoNodeStays(ExtendedActorSystem system, akka.actor.ActorRef manager) {
     Cluster cluster = Cluster.get(system);
     Background.after(SUCCESSOR_CHECK)
-        .execute(
-            () -> {
-              if (ClusterState.up(cluster.state(), MeshRoles.SYSTEM).findAny().isEmpty()) {
-                manager.tell(PoisonPill.getInstance(), akka.actor.ActorRef.noSender());
-              } else if (!cluster.isTerminated()) {
-                stopIfNoNodeStays(system, manager);
-              }
-            });
+        .execute(() -> {
+          if (ClusterState.up(cluster.state(), MeshRoles.SYSTEM).findAny().isEmpty()) {
+            manager.tell(PoisonPill.getInstance(), akka.actor.ActorRef.noSender());
+          } else if (!cluster.isTerminated()) {
+            stopIfNoNodeStays(system, manager);
+          }
+        });
   }
 
   /** Completes when the control plane, on this node or another, has stopped the system. */
@@ -162,37 +161,35 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
    */
   Behavior<SystemMessage> whenElected() {
     SystemSettings settings = SystemSettings.from(system.settings().config());
-    return Behaviors.setup(
-        context ->
-            terminated.isDone()
-                ? Behaviors.ignore()
-                : SystemActor.create(
-                    new ControlPlaneSetup(
-                        store,
-                        WallClock::now,
-                        new ClusterMembership(system, Cluster.get(system)),
-                        LinkTransport.get(system),
-                        settings,
-                        this::terminateEverywhere,
-                        superseded ->
-                            CoordinatedShutdown.get(system)
-                                .runAll(CoordinatedShutdown.clusterDowningReason()))));
+    return Behaviors.setup(context ->
+        terminated.isDone()
+            ? Behaviors.ignore()
+            : SystemActor.create(
+                new ControlPlaneSetup(
+                    store,
+                    WallClock::now,
+                    new ClusterMembership(system, Cluster.get(system)),
+                    LinkTransport.get(system),
+                    settings,
+                    this::terminateEverywhere,
+                    superseded ->
+                        CoordinatedShutdown.get(system)
+                            .runAll(CoordinatedShutdown.clusterDowningReason()))));
   }
 
   private void terminateEverywhere() {
     isStoppingMesh.set(true);
     Background.orTimeout(store.stopMesh(), NodeTermination.phaseTimeout(system))
-        .whenComplete(
-            (stored, failure) -> {
-              if (failure != null) {
-                system
-                    .log()
-                    .warn(
-                        "the stores have not confirmed the shutdown of the mesh ({}); if it returns when its nodes restart, shut it down again",
-                        Throwables.message(failure));
-              }
-              terminated.complete(Done.getInstance());
-            });
+        .whenComplete((stored, failure) -> {
+          if (failure != null) {
+            system
+                .log()
+                .warn(
+                    "the stores have not confirmed the shutdown of the mesh ({}); if it returns when its nodes restart, shut it down again",
+                    Throwables.message(failure));
+          }
+          terminated.complete(Done.getInstance());
+        });
   }
 
   @Override

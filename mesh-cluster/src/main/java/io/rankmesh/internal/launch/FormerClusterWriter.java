@@ -72,11 +72,10 @@ final class FormerClusterWriter {
   private Behavior<Check> running(ActorContext<Check> context) {
     ActorRef<MemberEvent> events = context.messageAdapter(MemberEvent.class, any -> new Check());
     cluster.subscriptions().tell(Subscribe.create(events, MemberEvent.class));
-    return Behaviors.withTimers(
-        timers -> {
-          timers.startTimerWithFixedDelay(new Check(), INTERVAL);
-          return Behaviors.receiveMessage(check -> onCheck());
-        });
+    return Behaviors.withTimers(timers -> {
+      timers.startTimerWithFixedDelay(new Check(), INTERVAL);
+      return Behaviors.receiveMessage(check -> onCheck());
+    });
   }
 
   private Behavior<Check> onCheck() {

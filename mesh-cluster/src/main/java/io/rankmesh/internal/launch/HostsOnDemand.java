@@ -62,13 +62,12 @@ final class HostsOnDemand {
   private void retryIfFailed(Runnable request, @Nullable Throwable failure) {
     if (failure != null) {
       AwakeClock.after(RETRY)
-          .thenRun(
-              () -> {
-                if (!mesh.whenTerminated().isDone()) {
-                  LOG.warn("asking again which hosts are needed: {}", Throwables.message(failure));
-                  request.run();
-                }
-              });
+          .thenRun(() -> {
+            if (!mesh.whenTerminated().isDone()) {
+              LOG.warn("asking again which hosts are needed: {}", Throwables.message(failure));
+              request.run();
+            }
+          });
     }
   }
 

@@ -112,11 +112,10 @@ public final class MeshNode implements Extension {
     if (self.hasRole(MeshRoles.SYSTEM) || self.hasRole(MeshRoles.HOST)) {
       Leases.get(system);
       MeshProps.blockingExecutor(system)
-          .execute(
-              () -> {
-                warnIfExposed(system);
-                warnIfHidden(system);
-              });
+          .execute(() -> {
+            warnIfExposed(system);
+            warnIfHidden(system);
+          });
     }
     LOG.info("node {} runs {}", self.address(), MeshVersion.of(system.settings().config()));
     MeshVersion.publish(system);
@@ -163,24 +162,22 @@ public final class MeshNode implements Extension {
     String host = Addresses.listensOn(system.settings().config());
     Addresses.resolve(host)
         .filter(ip -> ip.isLoopbackAddress() && !Addresses.isOfEveryMachine(host))
-        .ifPresent(
-            ip ->
-                LOG.warn(
-                    "other machines can't reach this node, because its name {} resolves to the"
-                        + " loopback address {} here (see /etc/hosts); give its IP address with"
-                        + " --bind or akka.remote.artery.canonical.hostname",
-                    host,
-                    ip.getHostAddress()));
+        .ifPresent(ip ->
+            LOG.warn(
+                "other machines can't reach this node, because its name {} resolves to the"
+                    + " loopback address {} here (see /etc/hosts); give its IP address with"
+                    + " --bind or akka.remote.artery.canonical.hostname",
+                host,
+                ip.getHostAddress()));
   }
 
   private static void warnIfExposed(ActorSystem<?> system) {
     CodeSettings.exposure(system.settings().config())
-        .ifPresent(
-            listens ->
-                LOG.warn(
-                    "this node {}: everyone who can connect to it controls the"
-                        + " mesh. Use mutual TLS, which `mesh` does unless it is turned off",
-                    listens));
+        .ifPresent(listens ->
+            LOG.warn(
+                "this node {}: everyone who can connect to it controls the"
+                    + " mesh. Use mutual TLS, which `mesh` does unless it is turned off",
+                listens));
   }
 
   /** Returns the actor types on the class path, and those of the program. */
@@ -220,14 +217,13 @@ public final class MeshNode implements Extension {
 
   /** Notifies this node's links of removed nodes, and notes when this node is admitted. */
   private Behavior<MemberEvent> memberListener() {
-    return Behaviors.setup(
-        context -> {
-          Links links = Links.get(system);
-          Cluster.get(system)
-              .subscriptions()
-              .tell(Subscribe.create(context.getSelf(), MemberEvent.class));
-          return Behaviors.receiveMessage(event -> onMember(event, links));
-        });
+    return Behaviors.setup(context -> {
+      Links links = Links.get(system);
+      Cluster.get(system)
+          .subscriptions()
+          .tell(Subscribe.create(context.getSelf(), MemberEvent.class));
+      return Behaviors.receiveMessage(event -> onMember(event, links));
+    });
   }
 
   private Behavior<MemberEvent> onMember(MemberEvent event, Links links) {

@@ -247,9 +247,8 @@ public final class NodeConfig {
     if (known.hasPath(seeds) && known.getValue(seeds) instanceof ConfigObject numbered) {
       // Keep the seeds as numbered keys, the form that a list has in system properties. Akka
       // refuses a change of that type.
-      numbered.forEach(
-          (index, seed) ->
-              addresses.put(seeds + "." + index, Addresses.node(String.valueOf(seed.unwrapped()))));
+      numbered.forEach((index, seed) ->
+          addresses.put(seeds + "." + index, Addresses.node(String.valueOf(seed.unwrapped()))));
     } else if (known.hasPath(seeds)) {
       addresses.put(seeds, Addresses.nodes(known.getStringList(seeds)));
     }

@@ -131,28 +131,24 @@ public final class ProcMain {
     List<ActorRef<ProcMessage>> agents = new ArrayList<>();
     List<CompletableFuture<Integer>> codes = new ArrayList<>();
     ActorTypes types = MeshNode.actorTypes(system);
-    procs.forEach(
-        (proc, localRank) -> {
-          CompletableFuture<Integer> code = new CompletableFuture<>();
-          agents.add(
-              ProcNode.startAgent(system, environment, types, proc, localRank, code::complete));
-          codes.add(code);
-        });
+    procs.forEach((proc, localRank) -> {
+      CompletableFuture<Integer> code = new CompletableFuture<>();
+      agents.add(ProcNode.startAgent(system, environment, types, proc, localRank, code::complete));
+      codes.add(code);
+    });
     CompletableFuture<?>[] ended = codes.toArray(CompletableFuture<?>[]::new);
     CompletableFuture.anyOf(ended)
         .thenCompose(first -> AwakeClock.after(OWN_STOP_ARRIVES))
         .thenRun(() -> agents.forEach(ProcAgent::stopWithJvm));
     CompletableFuture.allOf(ended)
-        .thenRun(
-            () -> {
-              exitCode.complete(
-                  codes.stream().mapToInt(CompletableFuture::join).max().orElseThrow());
-              system.terminate();
-              // Limit the wait, because an actor that does not stop keeps the ActorSystem from
-              // terminating.
-              Background.completeOnTimeout(
-                  over, Done.getInstance(), Duration.ofSeconds(TERMINATION_TIMEOUT_S));
-            });
+        .thenRun(() -> {
+          exitCode.complete(codes.stream().mapToInt(CompletableFuture::join).max().orElseThrow());
+          system.terminate();
+          // Limit the wait, because an actor that does not stop keeps the ActorSystem from
+          // terminating.
+          Background.completeOnTimeout(
+              over, Done.getInstance(), Duration.ofSeconds(TERMINATION_TIMEOUT_S));
+        });
     ExitWatch.start(
         system,
         environment.proc(),

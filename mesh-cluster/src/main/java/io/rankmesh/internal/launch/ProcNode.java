@@ -111,10 +111,9 @@ final class ProcNode {
             (found, silent) -> {
               if (silent != null) {
                 SeedDiagnosis.ofConnection(system, host)
-                    .ifPresent(
-                        why ->
-                            System.err.println(
-                                "the proc can't connect to its host " + host + ", " + why));
+                    .ifPresent(why ->
+                        System.err.println(
+                            "the proc can't connect to its host " + host + ", " + why));
               }
             },
             MeshProps.blockingExecutor(system));

@@ -27,18 +27,17 @@ final class Receptionist {
   private Receptionist() {}
 
   static Behavior<SystemMessage> create(ActorRef<SystemMessage> controlPlane) {
-    return Behaviors.receive(
-        (context, message) -> {
-          Scheduler scheduler = context.getSystem().scheduler();
-          if (message instanceof Join join) {
-            relay(controlPlane, join::withReplyTo, join.replyTo(), scheduler);
-          } else if (message instanceof ProcsStopped stopped) {
-            relay(controlPlane, stopped::withReplyTo, stopped.replyTo(), scheduler);
-          } else {
-            controlPlane.tell(message);
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receive((context, message) -> {
+      Scheduler scheduler = context.getSystem().scheduler();
+      if (message instanceof Join join) {
+        relay(controlPlane, join::withReplyTo, join.replyTo(), scheduler);
+      } else if (message instanceof ProcsStopped stopped) {
+        relay(controlPlane, stopped::withReplyTo, stopped.replyTo(), scheduler);
+      } else {
+        controlPlane.tell(message);
+      }
+      return Behaviors.same();
+    });
   }
 
   private static <R> void relay(

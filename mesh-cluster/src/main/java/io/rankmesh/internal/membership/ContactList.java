@@ -52,13 +52,12 @@ public final class ContactList {
     Cluster cluster = Cluster.get(system);
     long uid = cluster.selfMember().uniqueAddress().longUid();
     Behavior<GetContacts> behavior =
-        Behaviors.receiveMessage(
-            request -> {
-              if (request.uid().orElse(uid) == uid) {
-                contacts(cluster.state()).ifPresent(request.replyTo()::tell);
-              }
-              return Behaviors.same();
-            });
+        Behaviors.receiveMessage(request -> {
+          if (request.uid().orElse(uid) == uid) {
+            contacts(cluster.state()).ifPresent(request.replyTo()::tell);
+          }
+          return Behaviors.same();
+        });
     system.systemActorOf(behavior, NAME, MeshProps.AGENT);
   }
 

@@ -60,11 +60,10 @@ public final class ManualDowning {
 
   public static void start(ActorSystem<?> system) {
     Behavior<Down> behavior =
-        Behaviors.receiveMessage(
-            down -> {
-              onDown(system, down);
-              return Behaviors.same();
-            });
+        Behaviors.receiveMessage(down -> {
+          onDown(system, down);
+          return Behaviors.same();
+        });
     system.systemActorOf(behavior, NAME, MeshProps.AGENT);
   }
 
@@ -140,10 +139,9 @@ public final class ManualDowning {
   private static CompletableFuture<Reply> noReply(ActorSystem<?> system, List<String> contacts) {
     String otherwise = String.join(" or ", contacts) + "; use a running host or control plane node";
     return SeedDiagnosis.of(system, contacts)
-        .thenApply(
-            reason -> {
-              throw new MeshException("no mesh responds at " + reason.orElse(otherwise));
-            });
+        .thenApply(reason -> {
+          throw new MeshException("no mesh responds at " + reason.orElse(otherwise));
+        });
   }
 
   private static List<String> result(Reply reply) {

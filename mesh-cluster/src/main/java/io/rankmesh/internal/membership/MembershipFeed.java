@@ -101,17 +101,14 @@ final class MembershipFeed {
   static Behavior<Command> create(ActorRef<MembershipEvent> subscriber, Set<ClusterNode> stored) {
     MessageAdapters<Command> adapters = new MessageAdapters<>();
     return adapters.around(
-        Behaviors.setup(
-            context -> {
-              adapters.add(context.getSelf(), CurrentClusterState.class, InitialState::new);
-              adapters.add(context.getSelf(), ClusterEvent.MemberEvent.class, MemberChanged::new);
-              adapters.add(
-                  context.getSelf(),
-                  ClusterEvent.ReachabilityEvent.class,
-                  ReachabilityChanged::new);
-              return Timers.withTimers(
-                  timers -> new MembershipFeed(context, timers, subscriber).running(stored));
-            }));
+        Behaviors.setup(context -> {
+          adapters.add(context.getSelf(), CurrentClusterState.class, InitialState::new);
+          adapters.add(context.getSelf(), ClusterEvent.MemberEvent.class, MemberChanged::new);
+          adapters.add(
+              context.getSelf(), ClusterEvent.ReachabilityEvent.class, ReachabilityChanged::new);
+          return Timers.withTimers(
+              timers -> new MembershipFeed(context, timers, subscriber).running(stored));
+        }));
   }
 
   private Behavior<Command> running(Set<ClusterNode> stored) {

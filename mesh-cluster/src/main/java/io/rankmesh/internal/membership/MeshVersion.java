@@ -79,11 +79,10 @@ public record MeshVersion(String release, int protocol, int revision, String com
       ActorSystem<?> system, String node, Duration timeout) {
     MeshVersion own = of(system.settings().config());
     return ofNode(system, node, timeout)
-        .thenApply(
-            found ->
-                found
-                    .filter(other -> !other.worksWith(own))
-                    .map(other -> node + " has " + other.whyNot(own)));
+        .thenApply(found ->
+            found
+                .filter(other -> !other.worksWith(own))
+                .map(other -> node + " has " + other.whyNot(own)));
   }
 
   /**

@@ -50,21 +50,19 @@ public final class NodeRevisions {
   /** Starts the actor that replies on this node. */
   public static void start(ActorSystem<?> system) {
     Behavior<Compare> behavior =
-        Behaviors.receiveMessage(
-            request -> {
-              var unused = compareAll(system, request).thenAccept(request.replyTo()::tell);
-              return Behaviors.same();
-            });
+        Behaviors.receiveMessage(request -> {
+          var unused = compareAll(system, request).thenAccept(request.replyTo()::tell);
+          return Behaviors.same();
+        });
     system.systemActorOf(behavior, NAME, MeshProps.AGENT);
   }
 
   private static CompletableFuture<Behind> compareAll(ActorSystem<?> system, Compare request) {
     List<CompletableFuture<Optional<Node>>> answers =
         ClusterState.members(Cluster.get(system).state())
-            .map(
-                member ->
-                    MeshVersion.ofNode(system, member.address().toString(), request.timeout())
-                        .thenApply(version -> ifBehind(member, version, request.revision())))
+            .map(member ->
+                MeshVersion.ofNode(system, member.address().toString(), request.timeout())
+                    .thenApply(version -> ifBehind(member, version, request.revision())))
             .toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
         .thenApply(
@@ -80,11 +78,9 @@ public final class NodeRevisions {
     boolean isBehind =
         version
             .map(known -> known.revision() < revision)
-            .orElseGet(
-                () ->
-                    List.of(MeshRoles.SYSTEM, MeshRoles.HOST, MeshRoles.PROC, MeshRoles.CLIENT)
-                        .stream()
-                        .anyMatch(member::hasRole));
+            .orElseGet(() ->
+                List.of(MeshRoles.SYSTEM, MeshRoles.HOST, MeshRoles.PROC, MeshRoles.CLIENT).stream()
+                    .anyMatch(member::hasRole));
     return Optional.of(new Node(member.address().toString(), version.map(MeshVersion::toString)))
         .filter(any -> isBehind);
   }

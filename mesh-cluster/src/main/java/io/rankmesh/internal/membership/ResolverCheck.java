@@ -48,10 +48,9 @@ public final class ResolverCheck extends JoinConfigCompatChecker {
     List<String> differences =
         KEYS.stream()
             .filter(key -> other.hasPath(key) && !value(other, key).equals(value(own, key)))
-            .map(
-                key ->
-                    "%s is \"%s\" here, but \"%s\" on the other node"
-                        .formatted(key, own.getString(key), other.getString(key)))
+            .map(key ->
+                "%s is \"%s\" here, but \"%s\" on the other node"
+                    .formatted(key, own.getString(key), other.getString(key)))
             .toList();
     if (differences.isEmpty()) {
       return Valid$.MODULE$;

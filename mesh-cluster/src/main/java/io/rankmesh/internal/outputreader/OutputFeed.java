@@ -33,23 +33,20 @@ public final class OutputFeed {
     this.receiver =
         client
             .snapshot(SnapshotFilter.all())
-            .thenCompose(
-                state ->
-                    select
-                        .apply(state)
-                        .thenApply(
-                            scope ->
-                                client.start(
-                                    OutputReceiver.create(
-                                        client, scope, state, consumer, established, ended),
-                                    "output")));
-    receiver.whenComplete(
-        (started, failure) -> {
-          if (failure != null) {
-            established.completeExceptionally(failure);
-            ended.completeExceptionally(failure);
-          }
-        });
+            .thenCompose(state ->
+                select
+                    .apply(state)
+                    .thenApply(scope ->
+                        client.start(
+                            OutputReceiver.create(
+                                client, scope, state, consumer, established, ended),
+                            "output")));
+    receiver.whenComplete((started, failure) -> {
+      if (failure != null) {
+        established.completeExceptionally(failure);
+        ended.completeExceptionally(failure);
+      }
+    });
   }
 
   /** Feeds the output of all worlds with this reader to the consumer. */
@@ -86,17 +83,16 @@ public final class OutputFeed {
         existing.isPresent()
             ? CompletableFuture.completedFuture(Optional.empty())
             : client.finished(where.world(), Optional.empty());
-    return lookup.thenApply(
-        finished -> {
-          Optional<WorldSnapshot> known = existing.or(() -> finished.map(FinishedWorld::last));
-          Optional<WorldUid> uid =
-              known.map(WorldSnapshot::uid).filter(id -> !id.equals(WorldUid.NONE));
-          Ranks ranks =
-              known.map(world -> Ranks.of(where, world)).orElseGet(() -> Ranks.ofTerminated(where));
-          return new OutputScope(
-              new OutputSelection.OfRanks(where.world(), uid, ranks.set(), lastLines, follow),
-              finished);
-        });
+    return lookup.thenApply(finished -> {
+      Optional<WorldSnapshot> known = existing.or(() -> finished.map(FinishedWorld::last));
+      Optional<WorldUid> uid =
+          known.map(WorldSnapshot::uid).filter(id -> !id.equals(WorldUid.NONE));
+      Ranks ranks =
+          known.map(world -> Ranks.of(where, world)).orElseGet(() -> Ranks.ofTerminated(where));
+      return new OutputScope(
+          new OutputSelection.OfRanks(where.world(), uid, ranks.set(), lastLines, follow),
+          finished);
+    });
   }
 
   /** Completes when the feed is sure to include all later output of the hosts that reply. */
@@ -111,13 +107,12 @@ public final class OutputFeed {
   /** Ends the feed after the last output. Fails if it ends earlier. */
   public CompletableFuture<Done> drain() {
     receiver.thenAccept(actor -> actor.tell(new OutputReceiver.Drain()));
-    return ended.thenApply(
-        isDrained -> {
-          if (!isDrained) {
-            throw new MeshException("output: the subscription was closed before it was drained");
-          }
-          return Done.getInstance();
-        });
+    return ended.thenApply(isDrained -> {
+      if (!isDrained) {
+        throw new MeshException("output: the subscription was closed before it was drained");
+      }
+      return Done.getInstance();
+    });
   }
 
   public void close() {

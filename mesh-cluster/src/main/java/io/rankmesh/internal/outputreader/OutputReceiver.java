@@ -132,14 +132,12 @@ final class OutputReceiver {
       Consumer<RankOutput> consumer,
       CompletableFuture<Done> established,
       CompletableFuture<Boolean> ended) {
-    return Behaviors.setup(
-        context ->
-            Timers.withTimers(
-                timers -> {
-                  timers.startTimerWithFixedDelay(new Retry(), client.settings().retryInterval());
-                  return new OutputReceiver(context, client, scope, consumer, established, ended)
-                      .start(state);
-                }));
+    return Behaviors.setup(context ->
+        Timers.withTimers(timers -> {
+          timers.startTimerWithFixedDelay(new Retry(), client.settings().retryInterval());
+          return new OutputReceiver(context, client, scope, consumer, established, ended)
+              .start(state);
+        }));
   }
 
   private Behavior<Command> start(SystemSnapshot state) {
@@ -215,9 +213,8 @@ final class OutputReceiver {
       backlog++;
       consumer
           .deliver(output)
-          .whenComplete(
-              (done, failure) ->
-                  context.getSelf().tell(new Consumed(Optional.ofNullable(failure))));
+          .whenComplete((done, failure) ->
+              context.getSelf().tell(new Consumed(Optional.ofNullable(failure))));
     }
   }
 

@@ -55,23 +55,22 @@ final class Archive {
 
   /** Changes the outcome of a world from STOPPED to FAILED. */
   void markFailed(String id, WorldCause cause) {
-    entries.replaceAll(
-        entry -> {
-          FinishedWorld world = entry.world();
-          if (!world.id().equals(id) || world.outcome() != Outcome.STOPPED) {
-            return entry;
-          }
-          FinishedWorld failed =
-              new FinishedWorld(
-                  id,
-                  world.last(),
-                  Outcome.FAILED,
-                  world.exits(),
-                  WorldProblems.of(cause),
-                  world.createdAt(),
-                  world.finishedAt());
-          return new Entry(failed, entry.history(), entry.bytes());
-        });
+    entries.replaceAll(entry -> {
+      FinishedWorld world = entry.world();
+      if (!world.id().equals(id) || world.outcome() != Outcome.STOPPED) {
+        return entry;
+      }
+      FinishedWorld failed =
+          new FinishedWorld(
+              id,
+              world.last(),
+              Outcome.FAILED,
+              world.exits(),
+              WorldProblems.of(cause),
+              world.createdAt(),
+              world.finishedAt());
+      return new Entry(failed, entry.history(), entry.bytes());
+    });
   }
 
   /** Returns the worlds, most recently removed first. */

@@ -89,12 +89,11 @@ final class MeshHistory {
 
   /** Adds the samples of one round. */
   void sample(Instant at, Map<WorldId, List<Usage>> worlds) {
-    existing.forEach(
-        (world, recording) -> {
-          if (recording.isRunning()) {
-            recording.history().sample(at, worlds.getOrDefault(world, List.of()));
-          }
-        });
+    existing.forEach((world, recording) -> {
+      if (recording.isRunning()) {
+        recording.history().sample(at, worlds.getOrDefault(world, List.of()));
+      }
+    });
     limitMemory(at);
   }
 
@@ -164,11 +163,10 @@ final class MeshHistory {
     return archive
         .find(world, id)
         .map(entry -> reply.apply(entry.history(), entry.world().last().shape()))
-        .orElseGet(
-            () ->
-                new HistoryReply.NotFound(
-                    "world %s: there is no such world%s; it never existed, or is no longer in the history"
-                        .formatted(world, which)));
+        .orElseGet(() ->
+            new HistoryReply.NotFound(
+                "world %s: there is no such world%s; it never existed, or is no longer in the history"
+                    .formatted(world, which)));
   }
 
   private static HistoryReply timeline(WorldHistory history, Shape shape, SliceName where) {

@@ -82,10 +82,9 @@ final class Recorder {
   /** Returns the behaviour of a recorder whose history begins with these worlds. */
   static Behavior<Command> create(HistorySettings settings, List<WorldSnapshot> existing) {
     Behavior<Command> behavior =
-        Behaviors.setup(
-            context ->
-                Timers.withTimers(
-                    timers -> new Recorder(context, timers, settings, existing).running()));
+        Behaviors.setup(context ->
+            Timers.withTimers(
+                timers -> new Recorder(context, timers, settings, existing).running()));
     return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
   }
 

@@ -81,9 +81,8 @@ final class SamplingRounds {
     Map<WorldId, List<Usage>> worlds = new HashMap<>();
     for (HostUsage host : replies.values()) {
       host.worlds()
-          .forEach(
-              (world, ranks) ->
-                  worlds.computeIfAbsent(world, first -> new ArrayList<>()).addAll(ranks));
+          .forEach((world, ranks) ->
+              worlds.computeIfAbsent(world, first -> new ArrayList<>()).addAll(ranks));
     }
     awaited.clear();
     replies.clear();

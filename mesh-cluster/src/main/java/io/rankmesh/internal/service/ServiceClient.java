@@ -365,13 +365,12 @@ public final class ServiceClient implements Directory, ObservedService {
       int rank = member.owner().rank().value();
       return unplaced(world, rank)
           .map(ServiceClient::noPlace)
-          .or(
-              () ->
-                  world
-                      .rank(rank)
-                      .live()
-                      .filter(this::isUnreachable)
-                      .map(proc -> "its node " + proc.node() + " is unreachable"))
+          .or(() ->
+              world
+                  .rank(rank)
+                  .live()
+                  .filter(this::isUnreachable)
+                  .map(proc -> "its node " + proc.node() + " is unreachable"))
           .orElseGet(() -> new RankLocations(world).whyUnavailable(member));
     }
     return stuckPredecessor()

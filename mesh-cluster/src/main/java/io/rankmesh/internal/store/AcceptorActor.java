@@ -99,9 +99,8 @@ final class AcceptorActor implements Acceptor.Context {
     this.quorum = setup.quorum;
     this.listener = setup.listener;
     this.disk =
-        setup.directory.map(
-            files ->
-                context.spawn(DiskStore.create(files, settings.warningInterval()), "disk", PROPS));
+        setup.directory.map(files ->
+            context.spawn(DiskStore.create(files, settings.warningInterval()), "disk", PROPS));
     this.place = setup.directory.map(files -> files.path().toString()).orElse("in memory");
     this.transport = LinkTransport.get(context.getSystem());
     this.acceptor = new Acceptor(quorum.self(), setup.stored, settings.voters(), this);
@@ -111,12 +110,11 @@ final class AcceptorActor implements Acceptor.Context {
   static Behavior<Command> create(Setup setup) {
     MessageAdapters<Command> adapters = new MessageAdapters<>();
     return adapters.around(
-        Behaviors.setup(
-            context -> {
-              adapters.add(context.getSelf(), StoreMessage.class, Received::new);
-              return Behaviors.withTimers(
-                  timers -> new AcceptorActor(context, timers, setup).running());
-            }));
+        Behaviors.setup(context -> {
+          adapters.add(context.getSelf(), StoreMessage.class, Received::new);
+          return Behaviors.withTimers(
+              timers -> new AcceptorActor(context, timers, setup).running());
+        }));
   }
 
   /**
@@ -166,15 +164,14 @@ final class AcceptorActor implements Acceptor.Context {
     lastReply = reply;
     operation
         .apply(leader.orElseThrow())
-        .whenComplete(
-            (result, failure) -> {
-              quorum.reached();
-              if (failure == null) {
-                reply.complete(result);
-              } else {
-                reply.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((result, failure) -> {
+          quorum.reached();
+          if (failure == null) {
+            reply.complete(result);
+          } else {
+            reply.completeExceptionally(failure);
+          }
+        });
   }
 
   private void onFlush(Flush request) {

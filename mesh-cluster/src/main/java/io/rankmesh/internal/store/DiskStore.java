@@ -82,10 +82,9 @@ final class DiskStore {
   }
 
   static Behavior<Command> create(StoreDirectory directory, Duration retryInterval) {
-    return Behaviors.setup(
-        context ->
-            Timers.withTimers(
-                timers -> new DiskStore(context, timers, directory, retryInterval).running()));
+    return Behaviors.setup(context ->
+        Timers.withTimers(
+            timers -> new DiskStore(context, timers, directory, retryInterval).running()));
   }
 
   static String fileOf(StoredData data) {

@@ -34,12 +34,11 @@ public final class WorldCode {
     Map<WorldId, List<CodeJar>> before = byBucket.getOrDefault(bucket.index(), Map.of());
     Map<WorldId, List<CodeJar>> now = jars(bucket);
     byBucket.put(bucket.index(), now);
-    now.forEach(
-        (world, jars) -> {
-          if (!jars.equals(before.get(world))) {
-            agent.tell(new CodeAgent.Load(world, jars, text -> {}, new CompletableFuture<>()));
-          }
-        });
+    now.forEach((world, jars) -> {
+      if (!jars.equals(before.get(world))) {
+        agent.tell(new CodeAgent.Load(world, jars, text -> {}, new CompletableFuture<>()));
+      }
+    });
     before.keySet().stream()
         .filter(world -> !now.containsKey(world))
         .forEach(world -> agent.tell(new CodeAgent.Release(world)));

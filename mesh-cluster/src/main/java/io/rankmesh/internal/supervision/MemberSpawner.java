@@ -77,16 +77,12 @@ public record MemberSpawner(
     CompletableFuture<List<GspawnResult.Success>> spawned =
         calls().spawn(agents, slice, type, payload, Optional.of(firstOwnerTimeout()));
     keepAliveUntil(spawned, agents);
-    return spawned.thenApply(
-        started ->
-            started.stream()
-                .map(
-                    one ->
-                        new MeshMember(
-                            one.actorId(),
-                            one.startedAt(),
-                            incarnation(locations, one.rank().value())))
-                .toList());
+    return spawned.thenApply(started ->
+        started.stream()
+            .map(one ->
+                new MeshMember(
+                    one.actorId(), one.startedAt(), incarnation(locations, one.rank().value())))
+            .toList());
   }
 
   /**

@@ -175,13 +175,10 @@ public final class MeshSupervisor {
           .members()
           .forEach(member -> settings.world().directory().register(member.actor(), mesh));
     }
-    return Behaviors.setup(
-        context ->
-            Timers.withTimers(
-                timers ->
-                    new MeshSupervisor(
-                            context, timers, settings, mesh, threads.get(), failure, terminated)
-                        .start()));
+    return Behaviors.setup(context ->
+        Timers.withTimers(timers ->
+            new MeshSupervisor(context, timers, settings, mesh, threads.get(), failure, terminated)
+                .start()));
   }
 
   private Behavior<Command> start() {
@@ -372,12 +369,11 @@ public final class MeshSupervisor {
   private Behavior<Command> onStopped(Stopped stopped) {
     stopped
         .error()
-        .ifPresent(
-            error ->
-                log.warn(
-                    "{}: the stop failed; remaining members stop after the owner timeout: {}",
-                    settings.mesh(),
-                    error.toString()));
+        .ifPresent(error ->
+            log.warn(
+                "{}: the stop failed; remaining members stop after the owner timeout: {}",
+                settings.mesh(),
+                error.toString()));
     return then(mesh.afterStop());
   }
 

@@ -40,11 +40,10 @@ public record SupervisorHandle(
    */
   public CompletableFuture<MeshFailure> whenFailed() {
     Lifetime lifetime = spawner.world().lifetime();
-    return failure.thenCompose(
-        failed ->
-            lifetime.isEnding()
-                ? CompletableFuture.failedFuture(lifetime.failure())
-                : CompletableFuture.completedFuture(failed));
+    return failure.thenCompose(failed ->
+        lifetime.isEnding()
+            ? CompletableFuture.failedFuture(lifetime.failure())
+            : CompletableFuture.completedFuture(failed));
   }
 
   /** Stops the whole mesh gracefully. The supervisor then no longer sends keepalives. */

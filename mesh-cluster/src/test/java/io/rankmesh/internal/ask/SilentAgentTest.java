@@ -65,22 +65,20 @@ class SilentAgentTest {
     var stopped = calls.stopReport(Slice.ofRank(world.shape(), 0), Duration.ZERO, stop -> {});
     agent.probe.expectMessageClass(StopActor.class);
 
-    Waiting.untilAsserted(
-        () -> {
-          passTime();
-          StopActor second = agent.probe.expectMessageClass(StopActor.class, Duration.ZERO);
-          second.replyTo().tell(new StopActorResult.Success(second.actor()));
-        });
+    Waiting.untilAsserted(() -> {
+      passTime();
+      StopActor second = agent.probe.expectMessageClass(StopActor.class, Duration.ZERO);
+      second.replyTo().tell(new StopActorResult.Success(second.actor()));
+    });
 
     assertThat(Waiting.get(stopped).ranks().values()).containsExactly(StopReport.Outcome.ABORTED);
   }
 
   private void passTimeUntilDone(CompletableFuture<?> result) {
-    Waiting.untilAsserted(
-        () -> {
-          passTime();
-          assertThat(result).isDone();
-        });
+    Waiting.untilAsserted(() -> {
+      passTime();
+      assertThat(result).isDone();
+    });
   }
 
   private void passTime() {

@@ -90,10 +90,9 @@ class ContactPointsTest {
   void aSlowContactKeepsTheMessages() {
     forwardTwoRequests(port, ReservedPorts.next());
 
-    Waiting.untilAsserted(
-        () ->
-            assertThat(received)
-                .containsExactly(request("first").filter(), request("second").filter()));
+    Waiting.untilAsserted(() ->
+        assertThat(received)
+            .containsExactly(request("first").filter(), request("second").filter()));
   }
 
   @Test
@@ -187,11 +186,10 @@ class ContactPointsTest {
   private ActorRef<ContactPoints.Command> forwardTwoRequests(int... ports) {
     node.system()
         .systemActorOf(
-            Behaviors.<SystemMessage.Snapshot>receiveMessage(
-                request -> {
-                  received.add(request.filter());
-                  return Behaviors.same();
-                }),
+            Behaviors.<SystemMessage.Snapshot>receiveMessage(request -> {
+              received.add(request.filter());
+              return Behaviors.same();
+            }),
             NodeActors.RECEPTIONIST,
             Props.empty());
     ContactPoints contacts =
@@ -200,11 +198,10 @@ class ContactPointsTest {
             source,
             () -> now.updateAndGet(before -> before.plus(tick)));
     return client.spawn(
-        Behaviors.setup(
-            context -> {
-              context.getSelf().tell(new ContactPoints.Forward(request("first")));
-              context.getSelf().tell(new ContactPoints.Forward(request("second")));
-              return contacts.behavior();
-            }));
+        Behaviors.setup(context -> {
+          context.getSelf().tell(new ContactPoints.Forward(request("first")));
+          context.getSelf().tell(new ContactPoints.Forward(request("second")));
+          return contacts.behavior();
+        }));
   }
 }

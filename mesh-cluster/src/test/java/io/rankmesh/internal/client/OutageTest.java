@@ -39,11 +39,10 @@ class OutageTest {
 
   private final ActorRef<SystemMessage> controlPlane =
       kit.spawn(
-          Behaviors.receiveMessage(
-              message -> {
-                answer(message);
-                return Behaviors.same();
-              }));
+          Behaviors.receiveMessage(message -> {
+            answer(message);
+            return Behaviors.same();
+          }));
   private final ControlPlaneClient client = new ControlPlaneClient(kit.system(), controlPlane);
   private final WorldClient world = new WorldClient(client.watch(TRAIN.ref()));
   private final List<WorldEvent> events = new ArrayList<>();
@@ -169,11 +168,10 @@ class OutageTest {
     passes(client.settings().controlPlaneTimeout().plus(STEP));
 
     assertThat(waits)
-        .allSatisfy(
-            wait ->
-                assertThatThrownBy(() -> wait.getNow(null))
-                    .hasMessageContaining("the control plane has not responded for more than 600 s")
-                    .hasMessageContaining("mesh.tolerated-outage"));
+        .allSatisfy(wait ->
+            assertThatThrownBy(() -> wait.getNow(null))
+                .hasMessageContaining("the control plane has not responded for more than 600 s")
+                .hasMessageContaining("mesh.tolerated-outage"));
     assertThat(world.watch().state().end()).as("ends the asks of the world").isPresent();
   }
 }

@@ -63,18 +63,17 @@ class SilentControlPlaneTest {
   private Behavior<SystemMessage> controlPlane() {
     TypedSelection<SystemMessage> real =
         NodeActors.receptionist(LOCAL.system(), LOCAL.mesh().address());
-    return Behaviors.receiveMessage(
-        message -> {
-          if (isSilent.get()) {
-            unanswered.incrementAndGet();
-          } else {
-            real.tell(message);
-            if (last.test(message)) {
-              isSilent.set(true);
-            }
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      if (isSilent.get()) {
+        unanswered.incrementAndGet();
+      } else {
+        real.tell(message);
+        if (last.test(message)) {
+          isSilent.set(true);
+        }
+      }
+      return Behaviors.same();
+    });
   }
 
   private ControlPlaneClient client() {

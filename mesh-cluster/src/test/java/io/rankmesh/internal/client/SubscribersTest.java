@@ -148,16 +148,15 @@ class SubscribersTest {
     return new WorldEvent.Current(
         new SystemSnapshot(
             Arrays.stream(worlds)
-                .map(
-                    world ->
-                        new WorldSnapshot(
-                            new WorldId(world),
-                            Shape.of(1),
-                            new WorldStatus.Live(),
-                            Labels.none(),
-                            List.of(),
-                            List.of(),
-                            List.of()))
+                .map(world ->
+                    new WorldSnapshot(
+                        new WorldId(world),
+                        Shape.of(1),
+                        new WorldStatus.Live(),
+                        Labels.none(),
+                        List.of(),
+                        List.of(),
+                        List.of()))
                 .toList(),
             List.of(),
             "run",

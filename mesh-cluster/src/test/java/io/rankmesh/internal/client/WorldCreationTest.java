@@ -271,7 +271,8 @@ class WorldCreationTest {
         .hasMessage(
             """
             world train: it was evicted before it was live
-              proc train[0] is out""");
+              proc train[0] is out\
+            """);
   }
 
   @Test

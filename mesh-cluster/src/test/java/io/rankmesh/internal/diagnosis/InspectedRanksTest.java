@@ -127,14 +127,9 @@ class InspectedRanksTest {
         node,
         100,
         Stream.of(procs)
-            .map(
-                proc ->
-                    new HostProcs.HostProc(
-                        new ProcIncarnation(proc, 1),
-                        ChildState.READY,
-                        100,
-                        Duration.ofSeconds(8),
-                        ""))
+            .map(proc ->
+                new HostProcs.HostProc(
+                    new ProcIncarnation(proc, 1), ChildState.READY, 100, Duration.ofSeconds(8), ""))
             .toList());
   }
 

@@ -24,11 +24,11 @@ class AddressSourceTest {
               .over(
                   ConfigFactory.parseString(
                           """
-                      akka.discovery.config.services.shop.endpoints = [
-                        { host = "10.0.0.2", port = 4711 }, { host = "10.0.0.1" }, { host = "::1" }
-                        { host = "0:0:0:0:0:0:0:1" }, { host = "[::1]" }
-                      ]
-                      """)
+                          akka.discovery.config.services.shop.endpoints = [
+                            { host = "10.0.0.2", port = 4711 }, { host = "10.0.0.1" }, { host = "::1" }
+                            { host = "0:0:0:0:0:0:0:1" }, { host = "[::1]" }
+                          ]
+                          """)
                       .withFallback(ConfigFactory.defaultApplication())));
 
   @AfterAll

@@ -31,13 +31,12 @@ final class Clusters {
   static ClusterNodes of(String nodes) {
     return new ClusterNodes(
         Stream.of(nodes.split(" "))
-            .map(
-                word ->
-                    node(
-                        word.replaceAll("[+-]", ""),
-                        word.startsWith("+")
-                            ? Status.JOINING
-                            : word.startsWith("-") ? Status.LEAVING : Status.UP))
+            .map(word ->
+                node(
+                    word.replaceAll("[+-]", ""),
+                    word.startsWith("+")
+                        ? Status.JOINING
+                        : word.startsWith("-") ? Status.LEAVING : Status.UP))
             .toList());
   }
 

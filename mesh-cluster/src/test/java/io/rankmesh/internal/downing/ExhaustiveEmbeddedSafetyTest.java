@@ -91,17 +91,16 @@ class ExhaustiveEmbeddedSafetyTest {
   @DisplayName(
       "SY-3: if up to half of the control plane nodes and hosts crash, only the host's last lease is awaited")
   void everyCrashOfAMinority() {
-    partitions(
-        crash -> {
-          if (crash.reached.isEmpty() && isMinority(crash, "s") && isMinority(crash, "h")) {
-            History history = new History(crash, Twist.NOTHING);
-            for (String node : with("s", crash.kept)) {
-              assertThat(history.localProcsReplacedNs(node))
-                  .as("%s in %s", node, crash)
-                  .isEqualTo(SHORT.expiry().toNanos());
-            }
-          }
-        });
+    partitions(crash -> {
+      if (crash.reached.isEmpty() && isMinority(crash, "s") && isMinority(crash, "h")) {
+        History history = new History(crash, Twist.NOTHING);
+        for (String node : with("s", crash.kept)) {
+          assertThat(history.localProcsReplacedNs(node))
+              .as("%s in %s", node, crash)
+              .isEqualTo(SHORT.expiry().toNanos());
+        }
+      }
+    });
   }
 
   private static boolean isMinority(Partition partition, String role) {
@@ -255,14 +254,13 @@ class ExhaustiveEmbeddedSafetyTest {
           waits.put(node + " serves a new mesh", nowNs + left.toNanos());
         }
       }
-      waits.forEach(
-          (what, atNs) -> {
-            if (lease.expiryNs() > 0 && atNs < endNs) {
-              violations.accept(
-                  "%s at %d s, but ranks run until %d s in %s"
-                      .formatted(what, atNs / seconds(1), endNs / seconds(1), partition));
-            }
-          });
+      waits.forEach((what, atNs) -> {
+        if (lease.expiryNs() > 0 && atNs < endNs) {
+          violations.accept(
+              "%s at %d s, but ranks run until %d s in %s"
+                  .formatted(what, atNs / seconds(1), endNs / seconds(1), partition));
+        }
+      });
     }
 
     long localProcsReplacedNs(String node) {

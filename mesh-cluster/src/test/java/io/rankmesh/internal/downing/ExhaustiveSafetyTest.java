@@ -86,16 +86,15 @@ class ExhaustiveSafetyTest {
     String name = nodes.get(next);
     IntStream choices = IntStream.range(name.endsWith("1") ? 0 : previous, 2 * BELIEFS.size());
     return (next == 0 ? choices.parallel() : choices)
-        .map(
-            choice -> {
-              List<Status> beliefs = BELIEFS.get(choice / 2);
-              return partitions(
-                  nodes,
-                  plus(ours, Clusters.node(name, beliefs.get(0))),
-                  plus(theirs, Clusters.node(name, beliefs.get(1))),
-                  choice % 2 == 0 ? side : Set.copyOf(plus(side, name)),
-                  choice);
-            })
+        .map(choice -> {
+          List<Status> beliefs = BELIEFS.get(choice / 2);
+          return partitions(
+              nodes,
+              plus(ours, Clusters.node(name, beliefs.get(0))),
+              plus(theirs, Clusters.node(name, beliefs.get(1))),
+              choice % 2 == 0 ? side : Set.copyOf(plus(side, name)),
+              choice);
+        })
         .sum();
   }
 
@@ -158,26 +157,23 @@ class ExhaustiveSafetyTest {
     Set<Set<String>> removals = new HashSet<>();
     for (long broken = 0; broken < 1 << links.size(); broken++) {
       List<Unreachable> losses = subset(links, broken);
-      nodes.forEach(
-          node ->
-              removals.add(
-                  Clusters.after(SECONDS, node, Clusters.reported(node, members, losses, majority))
-                      .down()));
+      nodes.forEach(node ->
+          removals.add(
+              Clusters.after(SECONDS, node, Clusters.reported(node, members, losses, majority))
+                  .down()));
     }
 
     assertThat(removals)
         .hasSizeGreaterThan(1)
         .noneMatch(removed -> renews(members, removed, majority));
-    removals.removeIf(
-        removed ->
-            members.controlPlane().stream().filter(v -> !removed.contains(v)).count() < majority);
+    removals.removeIf(removed ->
+        members.controlPlane().stream().filter(v -> !removed.contains(v)).count() < majority);
     for (Set<String> removed : removals) {
       assertThat(removals)
           .as("any two views that leave a control plane keep a common control plane node")
-          .allMatch(
-              other ->
-                  members.controlPlane().stream()
-                      .anyMatch(v -> !removed.contains(v) && !other.contains(v)));
+          .allMatch(other ->
+              members.controlPlane().stream()
+                  .anyMatch(v -> !removed.contains(v) && !other.contains(v)));
     }
   }
 

@@ -122,10 +122,9 @@ class ControlPlaneNodeTest {
     Cluster cluster = Cluster.get(system);
     cluster.manager().tell(Join.create(Cluster.get(systems.get(0)).selfMember().address()));
     if (systems.size() >= controlPlaneNodes) {
-      Waiting.untilAsserted(
-          () ->
-              assertThat(new ControlPlaneQuorum(system, Duration.ofDays(1)).admitted().size())
-                  .isEqualTo(systems.size()));
+      Waiting.untilAsserted(() ->
+          assertThat(new ControlPlaneQuorum(system, Duration.ofDays(1)).admitted().size())
+              .isEqualTo(systems.size()));
     }
     return node;
   }

@@ -67,11 +67,10 @@ class HostsOnDemandTest {
         new ControlPlaneClient(
             kit.system(),
             kit.spawn(
-                Behaviors.receiveMessage(
-                    message -> {
-                      answer(message);
-                      return Behaviors.same();
-                    })));
+                Behaviors.receiveMessage(message -> {
+                  answer(message);
+                  return Behaviors.same();
+                })));
     CompletableFuture<Integer> hosts = new CompletableFuture<>();
     lost = request;
     new HostsOnDemand(Mesh.wrap(client), hosts::complete).start();

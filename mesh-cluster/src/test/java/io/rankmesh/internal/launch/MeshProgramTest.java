@@ -100,11 +100,10 @@ class MeshProgramTest {
 
   private static boolean isWaitingForPort() {
     return Thread.getAllStackTraces().values().stream()
-        .anyMatch(
-            stack ->
-                stack.length > 2
-                    && stack[1].getMethodName().equals("parkNanos")
-                    && stack[2].getClassName().equals(MeshProgram.class.getName()));
+        .anyMatch(stack ->
+            stack.length > 2
+                && stack[1].getMethodName().equals("parkNanos")
+                && stack[2].getClassName().equals(MeshProgram.class.getName()));
   }
 
   private CompletableFuture<Integer> runHost(List<ActorSystem<?>> starts) {

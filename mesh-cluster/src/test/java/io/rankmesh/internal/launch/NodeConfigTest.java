@@ -176,10 +176,8 @@ class NodeConfigTest {
 
   @Test
   void aSilenceOfZeroIsRefusedByName() {
-    assertThatThrownBy(
-            () ->
-                NodeConfig.withRoles()
-                    .over(ConfigFactory.parseString("mesh.tolerated-silence = 0s")))
+    assertThatThrownBy(() ->
+            NodeConfig.withRoles().over(ConfigFactory.parseString("mesh.tolerated-silence = 0s")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("mesh.tolerated-silence");
   }

@@ -37,11 +37,11 @@ class NodeTerminationTest {
               .over(
                   ConfigFactory.parseString(
                           """
-                      akka.coordinated-shutdown {
-                        run-by-actor-system-terminate = on
-                        phases.actor-system-terminate.timeout = 100ms
-                      }
-                      """)
+                          akka.coordinated-shutdown {
+                            run-by-actor-system-terminate = on
+                            phases.actor-system-terminate.timeout = 100ms
+                          }
+                          """)
                       .withFallback(ConfigFactory.defaultApplication())));
   private final NodeTermination end = NodeTermination.of(node, Duration.ofMillis(100));
   private final Cluster cluster = Cluster.get(node);
@@ -74,12 +74,11 @@ class NodeTerminationTest {
     joinItself();
     CountDownLatch stuck = new CountDownLatch(1);
     node.systemActorOf(
-        Behaviors.setup(
-            context -> {
-              stuck.countDown();
-              release.await();
-              return Behaviors.empty();
-            }),
+        Behaviors.setup(context -> {
+          stuck.countDown();
+          release.await();
+          return Behaviors.empty();
+        }),
         "stuck",
         DispatcherSelector.blocking());
     Waiting.await(stuck);
@@ -112,11 +111,10 @@ class NodeTerminationTest {
   }
 
   private Behavior<Object> guardian() {
-    return Behaviors.receiveMessage(
-        message -> {
-          up.complete(null);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      up.complete(null);
+      return Behaviors.same();
+    });
   }
 
   private void joinItself() {

@@ -142,10 +142,8 @@ class MembershipFeedTest {
 
       assertThat(until(events, new NodeRemoved(removed)::equals))
           .startsWith(new NodeUnreachable(former), new NodeUnreachable(removed))
-          .anyMatch(
-              event ->
-                  event instanceof MembershipEvent.Nodes members
-                      && members.nodes().contains(removed))
+          .anyMatch(event ->
+              event instanceof MembershipEvent.Nodes members && members.nodes().contains(removed))
           .doesNotContain(new NodeRemoved(former));
       assertThat(Duration.ofNanos(System.nanoTime() - startNs))
           .isGreaterThan(Duration.ofMillis(700));

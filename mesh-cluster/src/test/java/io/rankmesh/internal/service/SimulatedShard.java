@@ -122,11 +122,10 @@ final class SimulatedShard {
                       .filter(
                           member -> member.state != State.UNREACHABLE && !member.isBelievedToLoad)
                       .map(member -> member.node),
-              ReplySink.<Integer>stream(
-                  (shard, reply) -> {
-                    result = reply;
-                    latency = now - sentAt;
-                  }));
+              ReplySink.<Integer>stream((shard, reply) -> {
+                result = reply;
+                latency = now - sentAt;
+              }));
       event(TIMEOUT, this::expire);
       read.start(this);
     }

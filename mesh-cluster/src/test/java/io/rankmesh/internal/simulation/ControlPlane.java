@@ -123,10 +123,9 @@ final class ControlPlane {
   private boolean hasNoFormerRanks() {
     return node.members(it -> it.isHost && node.status(it) != Status.JOINING).stream()
         .map(Node.class::cast)
-        .allMatch(
-            it ->
-                it.servedMesh.equals(Optional.of(mesh.current))
-                    && !it.downing.awaitsDownedHosts(mesh.nowNs()));
+        .allMatch(it ->
+            it.servedMesh.equals(Optional.of(mesh.current))
+                && !it.downing.awaitsDownedHosts(mesh.nowNs()));
   }
 
   /** {@code MembershipFeed}. */
@@ -153,14 +152,13 @@ final class ControlPlane {
     isWriting = true;
     leader
         .save(List.of(record), Instant.EPOCH)
-        .whenComplete(
-            (stored, superseded) -> {
-              isWriting = false;
-              if (superseded == null) {
-                whenAcknowledged.run();
-              } else if (node.controlPlane.equals(Optional.of(this))) {
-                node.exit("superseded");
-              }
-            });
+        .whenComplete((stored, superseded) -> {
+          isWriting = false;
+          if (superseded == null) {
+            whenAcknowledged.run();
+          } else if (node.controlPlane.equals(Optional.of(this))) {
+            node.exit("superseded");
+          }
+        });
   }
 }

@@ -228,10 +228,9 @@ final class History {
         && (!mesh.isEmbedded || nodes.stream().noneMatch(it -> it.disk.buckets().isEmpty()))
         && all.size() == mesh.machines.size()
         && all.stream()
-            .allMatch(
-                it ->
-                    it.members.size() == all.size()
-                        && all.stream().allMatch(other -> it.status(other) == Member.Status.UP));
+            .allMatch(it ->
+                it.members.size() == all.size()
+                    && all.stream().allMatch(other -> it.status(other) == Member.Status.UP));
   }
 
   private Optional<Machine> anyHost() {
@@ -471,11 +470,10 @@ final class History {
 
   private static boolean runsUnrecordedRank(Machine host, List<WorldRecord> records) {
     return host.process.stream()
-        .anyMatch(
-            node ->
-                records.stream()
-                    .filter(record -> node.ranks.contains(record.world().name()))
-                    .anyMatch(record -> !Restoration.hosts(record).contains(node.id)));
+        .anyMatch(node ->
+            records.stream()
+                .filter(record -> node.ranks.contains(record.world().name()))
+                .anyMatch(record -> !Restoration.hosts(record).contains(node.id)));
   }
 
   private List<Machine> intact() {

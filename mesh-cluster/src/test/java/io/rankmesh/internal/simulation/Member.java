@@ -169,11 +169,8 @@ abstract class Member {
   private boolean hasConverged() {
     boolean isNew = members(this::isUpOrLeaving).isEmpty();
     return members(it -> has(it) && status(it) != Status.EXITING).stream()
-        .allMatch(
-            it ->
-                isNew || isUpOrLeaving(it)
-                    ? hears(it) && it.view.equals(view)
-                    : !isUnreachable(it));
+        .allMatch(it ->
+            isNew || isUpOrLeaving(it) ? hears(it) && it.view.equals(view) : !isUnreachable(it));
   }
 
   /** The singleton starts on a control plane node when all older ones have been removed. */

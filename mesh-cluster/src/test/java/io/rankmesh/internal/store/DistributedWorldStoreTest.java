@@ -91,11 +91,10 @@ class DistributedWorldStoreTest {
         assertThat(store(node).resolve(BUCKET_OF_TRAIN)).content(ISO_8859_1).contains("train");
       }
       // The leader on node 0 still runs and may outbid an attempt, which a control plane repeats.
-      Waiting.untilAsserted(
-          () -> {
-            StoredState state = get(nodes.store(1).takeOver().exceptionally(superseded -> null));
-            assertThat(state).isNotNull().extracting(StoredState::worlds).isEqualTo(List.of(TRAIN));
-          });
+      Waiting.untilAsserted(() -> {
+        StoredState state = get(nodes.store(1).takeOver().exceptionally(superseded -> null));
+        assertThat(state).isNotNull().extracting(StoredState::worlds).isEqualTo(List.of(TRAIN));
+      });
     }
   }
 

@@ -26,9 +26,9 @@ final class StoreNodes implements AutoCloseable, DistributedWorldStore.Listener 
   private static final Config SETTINGS =
       ConfigFactory.parseString(
               """
-          mesh.store.advanced.retry-interval = 125ms
-          akka.cluster.role.mesh-system.min-nr-of-members = 1
-          """)
+              mesh.store.advanced.retry-interval = 125ms
+              akka.cluster.role.mesh-system.min-nr-of-members = 1
+              """)
           .withFallback(ConfigFactory.defaultApplication());
 
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
@@ -57,15 +57,13 @@ final class StoreNodes implements AutoCloseable, DistributedWorldStore.Listener 
     StoreSettings store = StoreSettings.from(config);
     stores.add(new DistributedWorldStore(system, store, members, this));
     Cluster.get(system).manager().tell(Join.create(address(0)));
-    Waiting.untilAsserted(
-        () -> {
-          for (ActorSystem<Void> node : systems) {
-            if (new ControlPlaneQuorum(node, Duration.ofDays(1)).admitted().size()
-                != systems.size()) {
-              throw new AssertionError("not up yet: " + Cluster.get(node).state());
-            }
-          }
-        });
+    Waiting.untilAsserted(() -> {
+      for (ActorSystem<Void> node : systems) {
+        if (new ControlPlaneQuorum(node, Duration.ofDays(1)).admitted().size() != systems.size()) {
+          throw new AssertionError("not up yet: " + Cluster.get(node).state());
+        }
+      }
+    });
     return systems.size() - 1;
   }
 

@@ -100,7 +100,8 @@ class MeshSupervisionTest {
             """
             train[1].a[0]: failed: boom
               so mesh train.a has failed
-              then train[2].a[0]: failed: bang""");
+              then train[2].a[0]: failed: bang\
+            """);
     assertThat(mesh.failure().first().rank()).isEqualTo(1);
   }
 
@@ -199,7 +200,8 @@ class MeshSupervisionTest {
         .hasMessage(
             """
             train[0].a[0]: the world was evicted: proc train[0] is gone, and 499 more ranks (1-499)
-              so mesh train.a has failed""");
+              so mesh train.a has failed\
+            """);
     assertThat(mesh.failure().failures()).hasSize(500);
   }
 

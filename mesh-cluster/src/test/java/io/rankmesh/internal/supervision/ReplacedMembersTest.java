@@ -137,7 +137,8 @@ class ReplacedMembersTest {
             train[1].a[0]: failed: boom
               so mesh train.a has failed: rank 1 has failed 2 times within 60 s; the restart limit \
             is 1
-              then train[0].a[0]: proc train[0] was killed by signal 9""");
+              then train[0].a[0]: proc train[0] was killed by signal 9\
+            """);
   }
 
   @Test
@@ -151,11 +152,10 @@ class ReplacedMembersTest {
     mesh.reported.receiveMessage();
     mesh.tell(Events.evicted("no gpus"));
 
-    mesh.reported.awaitAssert(
-        () -> {
-          assertThat(mesh.failure).isDone();
-          return null;
-        });
+    mesh.reported.awaitAssert(() -> {
+      assertThat(mesh.failure).isDone();
+      return null;
+    });
     assertThat(mesh.failure.join().failures()).hasSize(3);
     assertThat(mesh.failure.join().first().rank()).isEqualTo(2);
     assertThat(supervisor).isNotNull();

@@ -80,11 +80,10 @@ class UnhandledFailuresTest {
               return null;
             });
     assertThat(errors)
-        .allSatisfy(
-            error -> {
-              assertThat(error.message()).startsWith("train[1].a[0]: failed: boom");
-              assertThat(error.getThrowable()).isEmpty();
-            });
+        .allSatisfy(error -> {
+          assertThat(error.message()).startsWith("train[1].a[0]: failed: boom");
+          assertThat(error.getThrowable()).isEmpty();
+        });
   }
 
   @Test
@@ -162,11 +161,10 @@ class UnhandledFailuresTest {
   void aListenerMayThrow(Defect defect) {
     mesh.supervise(
         Ownership.continueOnFailure()
-            .withFailureListener(
-                failure -> {
-                  mesh.reported.ref().tell(failure);
-                  defect.raise();
-                }));
+            .withFailureListener(failure -> {
+              mesh.reported.ref().tell(failure);
+              defect.raise();
+            }));
     mesh.fail(1);
     mesh.fail(2);
 
@@ -180,16 +178,15 @@ class UnhandledFailuresTest {
    * behavior.
    */
   private static Behavior<String> watching(TestProbe<ActorRef<?>> begun, Object other) {
-    return Behaviors.setup(
-        context -> {
-          if (other instanceof ActorRef<?> reference) {
-            context.watch(reference);
-          } else {
-            context.watch(context.spawnAnonymous((Behavior<?>) other));
-          }
-          begun.ref().tell(context.getSelf());
-          return Behaviors.receive(String.class).build();
-        });
+    return Behaviors.setup(context -> {
+      if (other instanceof ActorRef<?> reference) {
+        context.watch(reference);
+      } else {
+        context.watch(context.spawnAnonymous((Behavior<?>) other));
+      }
+      begun.ref().tell(context.getSelf());
+      return Behaviors.receive(String.class).build();
+    });
   }
 
   @Test
@@ -198,11 +195,10 @@ class UnhandledFailuresTest {
     CompletableFuture<Ownership> ownership = new CompletableFuture<>();
     ActorRef<String> owner =
         KIT.spawn(
-            Behaviors.setup(
-                context -> {
-                  ownership.complete(Ownership.stopAllOnFailure().withOwner(context));
-                  return Behaviors.empty();
-                }));
+            Behaviors.setup(context -> {
+              ownership.complete(Ownership.stopAllOnFailure().withOwner(context));
+              return Behaviors.empty();
+            }));
     mesh.supervise(Waiting.get(ownership));
     mesh.stopped.complete(Done.getInstance());
     mesh.fail(1);
@@ -216,18 +212,17 @@ class UnhandledFailuresTest {
     CompletableFuture<Ownership> ownership = new CompletableFuture<>();
     CompletableFuture<Throwable> cause = new CompletableFuture<>();
     KIT.spawn(
-        Behaviors.<String>setup(
-            context -> {
-              ownership.complete(Ownership.stopAllOnFailure().withOwner(context));
-              return Behaviors.receive(String.class)
-                  .onSignal(
-                      ChildFailed.class,
-                      failed -> {
-                        cause.complete(failed.cause());
-                        return Behaviors.same();
-                      })
-                  .build();
-            }));
+        Behaviors.<String>setup(context -> {
+          ownership.complete(Ownership.stopAllOnFailure().withOwner(context));
+          return Behaviors.receive(String.class)
+              .onSignal(
+                  ChildFailed.class,
+                  failed -> {
+                    cause.complete(failed.cause());
+                    return Behaviors.same();
+                  })
+              .build();
+        }));
     mesh.supervise(Waiting.get(ownership));
     mesh.stopped.complete(Done.getInstance());
     assertLoggedOnce(() -> Waiting.get(cause));

@@ -40,11 +40,10 @@ public final class EventFeed implements AutoCloseable {
     }
     Futures.always(
         mesh.events(SnapshotFilter.all(), this::onEvent)
-            .thenCompose(
-                subscription -> {
-                  closed.thenRun(subscription::close);
-                  return subscription.whenTerminated();
-                }),
+            .thenCompose(subscription -> {
+              closed.thenRun(subscription::close);
+              return subscription.whenTerminated();
+            }),
         this::subscribe,
         AFTER_BACKOFF);
   }

@@ -36,9 +36,8 @@ public final class ReplyCache<T> {
           Optional.of(
               request
                   .get()
-                  .whenComplete(
-                      (reply, failure) ->
-                          latest = failure == null ? Optional.of(reply) : Optional.empty()));
+                  .whenComplete((reply, failure) ->
+                      latest = failure == null ? Optional.of(reply) : Optional.empty()));
     }
     return shared.orElseThrow().copy();
   }

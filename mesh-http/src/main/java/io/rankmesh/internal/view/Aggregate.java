@@ -38,10 +38,9 @@ public record Aggregate(double total, double min, double median, double max, int
   private static Aggregate of(Measure measure, List<Usage> ascending) {
     double[] values =
         ascending.stream()
-            .flatMapToDouble(
-                sample ->
-                    DoubleStream.generate(() -> requireNonNull(sample.values().get(measure)))
-                        .limit(sample.isShared() ? 1 : sample.ranks().size()))
+            .flatMapToDouble(sample ->
+                DoubleStream.generate(() -> requireNonNull(sample.values().get(measure)))
+                    .limit(sample.isShared() ? 1 : sample.ranks().size()))
             .toArray();
     int last = values.length - 1;
     return new Aggregate(

@@ -25,12 +25,9 @@ public record HostsView(List<Host> hosts) {
     }
     return new HostsView(
         worlds.entrySet().stream()
-            .map(
-                host ->
-                    new Host(
-                        host.getKey(),
-                        host.getValue(),
-                        system.drainingHosts().contains(host.getKey())))
+            .map(host ->
+                new Host(
+                    host.getKey(), host.getValue(), system.drainingHosts().contains(host.getKey())))
             .toList());
   }
 }

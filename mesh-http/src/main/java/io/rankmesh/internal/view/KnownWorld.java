@@ -32,14 +32,13 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
   public static CompletableFuture<Optional<KnownWorld>> find(
       Mesh mesh, WorldId name, Optional<String> id) {
     return mesh.snapshot(SnapshotFilter.world(name))
-        .thenCompose(
-            existing ->
-                id.isEmpty() && !existing.worlds().isEmpty()
-                    ? CompletableFuture.completedFuture(
-                        Optional.of(new KnownWorld(existing.worlds().get(0), Optional.empty())))
-                    : mesh.admin()
-                        .finishedWorld(name, id)
-                        .thenApply(one -> one.map(world -> new KnownWorld(world.last(), one))));
+        .thenCompose(existing ->
+            id.isEmpty() && !existing.worlds().isEmpty()
+                ? CompletableFuture.completedFuture(
+                    Optional.of(new KnownWorld(existing.worlds().get(0), Optional.empty())))
+                : mesh.admin()
+                    .finishedWorld(name, id)
+                    .thenApply(one -> one.map(world -> new KnownWorld(world.last(), one))));
   }
 
   /** Returns the id of the finished world, or empty if the world still exists. */
@@ -99,10 +98,9 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
   private WorldOverview overview(WorldUsage usage, SuggestedCommands commands) {
     return finished
         .map(world -> WorldOverview.of(world, usage, commands))
-        .orElseGet(
-            () ->
-                WorldOverview.of(
-                    state, usage, Optional.empty(), commands, Measure.CPU, WallClock.now()));
+        .orElseGet(() ->
+            WorldOverview.of(
+                state, usage, Optional.empty(), commands, Measure.CPU, WallClock.now()));
   }
 
   /** Returns the last lines of standard error of a rank that has exited on its own. */

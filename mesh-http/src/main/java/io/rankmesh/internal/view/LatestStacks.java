@@ -56,13 +56,12 @@ final class LatestStacks {
       Optional<StacksReading> before = latest();
       return request
           .apply(asked.world())
-          .thenApply(
-              stacks -> {
-                long now = nanoTime.getAsLong();
-                return before
-                    .map(reading -> reading.next(asked, stacks, now))
-                    .or(() -> Optional.of(StacksReading.first(asked, stacks, now)));
-              })
+          .thenApply(stacks -> {
+            long now = nanoTime.getAsLong();
+            return before
+                .map(reading -> reading.next(asked, stacks, now))
+                .or(() -> Optional.of(StacksReading.first(asked, stacks, now)));
+          })
           .exceptionally(failure -> before);
     }
   }
@@ -94,11 +93,10 @@ final class LatestStacks {
   CompletableFuture<Map<WorldId, WorldStacks>> readOnce(List<WorldSnapshot> all) {
     List<CompletableFuture<WorldStacks>> replies = running(all).stream().map(this::ask).toList();
     return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done ->
-                replies.stream()
-                    .map(CompletableFuture::join)
-                    .collect(Collectors.toMap(WorldStacks::world, stacks -> stacks)));
+        .thenApply(done ->
+            replies.stream()
+                .map(CompletableFuture::join)
+                .collect(Collectors.toMap(WorldStacks::world, stacks -> stacks)));
   }
 
   private static List<WorldSnapshot> running(List<WorldSnapshot> worlds) {

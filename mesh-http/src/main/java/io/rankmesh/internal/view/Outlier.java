@@ -35,14 +35,13 @@ public record Outlier(
     ActivityViews views = new ActivityViews(stacks);
     return StackAnalysis.outliers(stacks).stream()
         .map(views::of)
-        .map(
-            group ->
-                new Outlier(
-                    group.ranks(),
-                    StacksText.summary(group),
-                    Optional.empty(),
-                    Optional.empty(),
-                    group.doing() instanceof StacksView.Actor))
+        .map(group ->
+            new Outlier(
+                group.ranks(),
+                StacksText.summary(group),
+                Optional.empty(),
+                Optional.empty(),
+                group.doing() instanceof StacksView.Actor))
         .toList();
   }
 

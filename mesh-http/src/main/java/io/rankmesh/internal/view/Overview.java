@@ -48,15 +48,14 @@ public record Overview(
             system.idleHosts().size(),
             system.drainingHosts().size()),
         system.worlds().stream()
-            .map(
-                world ->
-                    WorldOverview.of(
-                        world,
-                        state.usageOf(world.world()),
-                        state.stacksOf(world.world()),
-                        commands,
-                        order,
-                        state.at()))
+            .map(world ->
+                WorldOverview.of(
+                    world,
+                    state.usageOf(world.world()),
+                    state.stacksOf(world.world()),
+                    commands,
+                    order,
+                    state.at()))
             .sorted(Comparator.comparing(WorldOverview::severity))
             .toList(),
         state.finished().orElse(List.of()).stream()

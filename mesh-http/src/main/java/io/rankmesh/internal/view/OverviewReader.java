@@ -103,14 +103,13 @@ public final class OverviewReader {
     var snapshot = mesh.snapshot(filter);
     var doing = snapshot.thenCompose(system -> readStacks.apply(system.worlds()));
     return CompletableFuture.allOf(doing, used, ended)
-        .thenApply(
-            done ->
-                new MeshReading(
-                    snapshot.join(),
-                    doing.join(),
-                    used.join(),
-                    ended.join(),
-                    mesh.admin().commands(),
-                    WallClock.now()));
+        .thenApply(done ->
+            new MeshReading(
+                snapshot.join(),
+                doing.join(),
+                used.join(),
+                ended.join(),
+                mesh.admin().commands(),
+                WallClock.now()));
   }
 }

@@ -77,9 +77,8 @@ public final class OverviewText {
         .forEach(lines::add);
     world.pending().stream()
         .limit(MAX_HOSTS)
-        .map(
-            ranks ->
-                "STARTING  " + TextRenderer.range(ranks) + ": " + Words.firstLine(ranks.activity()))
+        .map(ranks ->
+            "STARTING  " + TextRenderer.range(ranks) + ": " + Words.firstLine(ranks.activity()))
         .forEach(lines::add);
     lines.addAll(hosts(world.hosts()));
     overview
@@ -115,12 +114,11 @@ public final class OverviewText {
     List<String> lines = new ArrayList<>();
     unhealthy.stream()
         .limit(MAX_HOSTS)
-        .map(
-            host ->
-                "HOST  "
-                    + Words.address(host.node())
-                    + (host.lost() ? " (lost): " : ": ")
-                    + states(host))
+        .map(host ->
+            "HOST  "
+                + Words.address(host.node())
+                + (host.lost() ? " (lost): " : ": ")
+                + states(host))
         .forEach(lines::add);
     if (unhealthy.size() > MAX_HOSTS) {
       lines.add(
@@ -143,11 +141,10 @@ public final class OverviewText {
       byState.computeIfAbsent(host.rankStates().get(i), state -> new ArrayList<>()).add(ranks[i]);
     }
     return byState.entrySet().stream()
-        .map(
-            same ->
-                "%s %s (%s)"
-                    .formatted(
-                        same.getValue().size(), same.getKey().word(), RankSet.of(same.getValue())))
+        .map(same ->
+            "%s %s (%s)"
+                .formatted(
+                    same.getValue().size(), same.getKey().word(), RankSet.of(same.getValue())))
         .collect(Collectors.joining(", "));
   }
 

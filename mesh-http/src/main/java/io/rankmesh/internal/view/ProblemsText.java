@@ -113,13 +113,12 @@ record ProblemsText(ZoneId zone) {
     List<String> parts = new ArrayList<>();
     problems
         .restarts()
-        .map(
-            restarts ->
-                "%s of %s used in %s"
-                    .formatted(
-                        restarts.used(),
-                        Words.count(restarts.max(), "restart"),
-                        Words.time(Duration.ofMillis(restarts.windowMs()))))
+        .map(restarts ->
+            "%s of %s used in %s"
+                .formatted(
+                    restarts.used(),
+                    Words.count(restarts.max(), "restart"),
+                    Words.time(Duration.ofMillis(restarts.windowMs()))))
         .ifPresent(parts::add);
     if (!problems.withoutHost().isEmpty()) {
       parts.add("waiting for a host: %s[%s]".formatted(world.name(), problems.withoutHost()));

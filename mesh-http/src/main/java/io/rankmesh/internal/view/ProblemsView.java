@@ -106,10 +106,9 @@ public record ProblemsView(
         problems.omitted(),
         problems
             .restarts()
-            .map(
-                restarts ->
-                    new Restarts(
-                        restarts.used(), restarts.max(), MILLISECONDS.convert(restarts.window()))),
+            .map(restarts ->
+                new Restarts(
+                    restarts.used(), restarts.max(), MILLISECONDS.convert(restarts.window()))),
         withoutHost,
         hostProblems(problems),
         problems.keptUntil());
@@ -117,16 +116,15 @@ public record ProblemsView(
 
   private static Optional<String> hostProblems(WorldProblems problems) {
     return problems.others().stream()
-        .filter(
-            cause ->
-                cause instanceof WorldCause.SilentHosts
-                    || cause instanceof WorldCause.BrokenHost
-                    || cause instanceof WorldCause.Loading
-                    || cause instanceof WorldCause.MoveDelayed
-                    || cause instanceof WorldCause.Unplaced
-                    || cause instanceof WorldCause.CannotStart
-                    || cause instanceof WorldCause.CannotStop
-                    || cause instanceof WorldCause.MemberHangs)
+        .filter(cause ->
+            cause instanceof WorldCause.SilentHosts
+                || cause instanceof WorldCause.BrokenHost
+                || cause instanceof WorldCause.Loading
+                || cause instanceof WorldCause.MoveDelayed
+                || cause instanceof WorldCause.Unplaced
+                || cause instanceof WorldCause.CannotStart
+                || cause instanceof WorldCause.CannotStop
+                || cause instanceof WorldCause.MemberHangs)
         .map(Object::toString)
         .reduce((first, second) -> first + "; " + second);
   }

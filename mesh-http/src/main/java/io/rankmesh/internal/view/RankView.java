@@ -88,18 +88,17 @@ public record RankView(
   private static Stream<RankView> of(PendingRanks pending) {
     int first = pending.first().rank().value();
     return IntStream.range(first, first + pending.count())
-        .mapToObj(
-            rank ->
-                new RankView(
-                    pending.first().world().proc(rank),
-                    rank,
-                    RankCondition.of(pending).name(),
-                    Optional.of(pending.activity()),
-                    List.of(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Labels.none(),
-                    RankCondition.of(pending)));
+        .mapToObj(rank ->
+            new RankView(
+                pending.first().world().proc(rank),
+                rank,
+                RankCondition.of(pending).name(),
+                Optional.of(pending.activity()),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Labels.none(),
+                RankCondition.of(pending)));
   }
 
   /** Returns why a proc is not alive, without its stderr. */

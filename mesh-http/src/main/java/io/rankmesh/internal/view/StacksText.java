@@ -151,9 +151,8 @@ record StacksText(boolean full) {
       String what =
           actor
               .waitsIn()
-              .map(
-                  call ->
-                      " in " + call + Words.after(" for ", actor.awaitsRanks().map(this::ranks)))
+              .map(call ->
+                  " in " + call + Words.after(" for ", actor.awaitsRanks().map(this::ranks)))
               .or(() -> task(actor, ranks).map(" with "::concat))
               .orElse(message.isEmpty() ? " during startup" : " with " + message);
       parts.add(word(actor.state()) + " for " + time + what);
@@ -192,9 +191,8 @@ record StacksText(boolean full) {
     String more = details.size() < ranks ? ", ..." : "";
     return actor
         .task()
-        .map(
-            name ->
-                details.isEmpty() ? name : name + " (" + String.join(", ", details) + more + ")");
+        .map(name ->
+            details.isEmpty() ? name : name + " (" + String.join(", ", details) + more + ")");
   }
 
   private String ranks(RankSet ranks) {

@@ -125,15 +125,14 @@ public record StacksView(
   public record Slowest(int rank, String actor, int times, int asks, long ms, long othersMs) {
     static Optional<Slowest> of(WorldStacks stacks) {
       return StackAnalysis.slowest(stacks)
-          .map(
-              slow ->
-                  new Slowest(
-                      slow.rank(),
-                      slow.actor(),
-                      slow.times(),
-                      slow.of(),
-                      slow.time().toMillis(),
-                      slow.othersTime().toMillis()));
+          .map(slow ->
+              new Slowest(
+                  slow.rank(),
+                  slow.actor(),
+                  slow.times(),
+                  slow.of(),
+                  slow.time().toMillis(),
+                  slow.othersTime().toMillis()));
     }
   }
 
@@ -166,10 +165,9 @@ public record StacksView(
       }
     }
     return ranks.entrySet().stream()
-        .map(
-            why ->
-                "No Python frames for %s[%s]: %s"
-                    .formatted(stacks.world(), RankSet.of(why.getValue()), why.getKey()))
+        .map(why ->
+            "No Python frames for %s[%s]: %s"
+                .formatted(stacks.world(), RankSet.of(why.getValue()), why.getKey()))
         .toList();
   }
 }

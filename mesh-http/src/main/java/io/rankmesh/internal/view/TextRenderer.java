@@ -74,15 +74,14 @@ public final class TextRenderer {
     String status =
         world
             .ending()
-            .map(
-                ending ->
-                    "has finished: %s at %s, %s ago, after %s\nid %s"
-                        .formatted(
-                            ending.outcome(),
-                            dateTime(ending.finishedAt()),
-                            Words.between(ending.finishedAt(), now),
-                            Words.between(ending.createdAt(), ending.finishedAt()),
-                            ending.id()))
+            .map(ending ->
+                "has finished: %s at %s, %s ago, after %s\nid %s"
+                    .formatted(
+                        ending.outcome(),
+                        dateTime(ending.finishedAt()),
+                        Words.between(ending.finishedAt(), now),
+                        Words.between(ending.createdAt(), ending.finishedAt()),
+                        ending.id()))
             .orElse(
                 "is " + world.status() + world.since().map(time -> " since " + time).orElse(""));
     String size = world.size().map(ranks -> ", " + Words.count(ranks, "rank")).orElse("");
@@ -141,15 +140,13 @@ public final class TextRenderer {
         details.world().problems().causes().stream().map(ProblemsView.Failure::proc).toList();
     return Words.blocks(
         details.procs().stream()
-            .filter(
-                rank ->
-                    !rank.stderr().isEmpty() && (causes.isEmpty() || causes.contains(rank.proc())))
-            .map(
-                rank ->
-                    "last stderr lines of "
-                        + rank.proc()
-                        + ":\n  "
-                        + String.join("\n  ", rank.stderr()))
+            .filter(rank ->
+                !rank.stderr().isEmpty() && (causes.isEmpty() || causes.contains(rank.proc())))
+            .map(rank ->
+                "last stderr lines of "
+                    + rank.proc()
+                    + ":\n  "
+                    + String.join("\n  ", rank.stderr()))
             .map(Words::printable)
             .toList());
   }

@@ -52,9 +52,8 @@ public record UsageByRank(
                 .filter(rank -> !requireNonNull(ranks.get(rank)).shared().isEmpty())
                 .toList()),
         Outlier.of(usage).stream()
-            .filter(
-                outlier ->
-                    outlier.ranks().stream().anyMatch(rank -> rank < size && isWanted.test(rank)))
+            .filter(outlier ->
+                outlier.ranks().stream().anyMatch(rank -> rank < size && isWanted.test(rank)))
             .toList());
   }
 }

@@ -25,13 +25,12 @@ final class UsageText {
   static String totals(UsageView usage) {
     return Stream.of(Measure.CPU, Measure.MEMORY)
         .filter(usage.aggregates()::containsKey)
-        .map(
-            measure ->
-                (measure == Measure.CPU ? "CPU " : "memory ")
-                    + value(
-                        measure,
-                        requireNonNull(usage.aggregates().get(measure)).total(),
-                        usage.isShared(measure)))
+        .map(measure ->
+            (measure == Measure.CPU ? "CPU " : "memory ")
+                + value(
+                    measure,
+                    requireNonNull(usage.aggregates().get(measure)).total(),
+                    usage.isShared(measure)))
         .collect(Collectors.joining(", "));
   }
 

@@ -84,11 +84,8 @@ public record WorldOverview(
     Set<String> pending =
         world.pending().stream().map(PendingRanks::activity).collect(Collectors.toSet());
     return Outlier.of(stacks).stream()
-        .filter(
-            outlier ->
-                !outlier.ranks().stream()
-                    .mapToObj(states::get)
-                    .allMatch(RankCondition.LOST::equals))
+        .filter(outlier ->
+            !outlier.ranks().stream().mapToObj(states::get).allMatch(RankCondition.LOST::equals))
         .filter(outlier -> !pending.contains(outlier.text()))
         .toList();
   }

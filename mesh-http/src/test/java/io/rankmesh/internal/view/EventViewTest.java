@@ -36,7 +36,8 @@ class EventViewTest {
         .isEqualTo(
             """
             12:00:00.500  a               state           AWAITING_CREATION, shape unknown, 0 of ? procs alive
-            12:00:00.500  train           state           UNHEALTHY, shape host=1,slot=3, 1 of 3 procs alive""");
+            12:00:00.500  train           state           UNHEALTHY, shape host=1,slot=3, 1 of 3 procs alive\
+            """);
     assertThat(state.jsonLine())
         .startsWith(
             "{\"event\":\"current\",\"time\":\"2026-11-21T12:00:00.500Z\",\"execution\":\"run-1\","

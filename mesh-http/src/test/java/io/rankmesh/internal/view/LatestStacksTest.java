@@ -52,18 +52,17 @@ class LatestStacksTest {
     WorldSnapshot like = Scenes.UNHEALTHY;
     List<ProcInfo> procs =
         IntStream.range(0, starts.length)
-            .mapToObj(
-                rank ->
-                    new ProcInfo(
-                        TRAIN.proc(rank),
-                        new Incarnation(starts[rank], 1),
-                        Scenes.NODE,
-                        1,
-                        like.procs().get(0).address(),
-                        like.labels(),
-                        new ProcHealth.Alive(),
-                        Optional.empty(),
-                        List.of()))
+            .mapToObj(rank ->
+                new ProcInfo(
+                    TRAIN.proc(rank),
+                    new Incarnation(starts[rank], 1),
+                    Scenes.NODE,
+                    1,
+                    like.procs().get(0).address(),
+                    like.labels(),
+                    new ProcHealth.Alive(),
+                    Optional.empty(),
+                    List.of()))
             .toList();
     return like.with(like.hosts(), procs, List.of());
   }

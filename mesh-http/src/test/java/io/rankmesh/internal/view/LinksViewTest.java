@@ -35,7 +35,8 @@ class LinksViewTest {
         .isEqualToNormalizingWhitespace(
             """
             FROM                        TO                          STATE  EPOCH  POSTED  BEGUN  RETURNED  RESENT  QUEUED  IN FLIGHT  WAITING  BYTES
-            akka://mesh@10.0.0.1:25521  akka://mesh@10.0.0.2:25521  OPEN       1    1200   1000  0              2       5        120       80   9000""");
+            akka://mesh@10.0.0.1:25521  akka://mesh@10.0.0.2:25521  OPEN       1    1200   1000  0              2       5        120       80   9000\
+            """);
     assertThat(Rendered.links(LINKS).text())
         .contains("DOWN       3       9      6  3: Overflow 2, Unknown 1       0       0");
   }
@@ -49,7 +50,8 @@ class LinksViewTest {
 
 
             akka://mesh@10.0.0.1:25521: lost 4 envelopes that had no sender
-            akka://mesh@10.0.0.2:25521: no reply within 2 s""");
+            akka://mesh@10.0.0.2:25521: no reply within 2 s\
+            """);
     assertThat(Rendered.links(links(List.of(), BUSY_ONLY)).text())
         .doesNotContain("lost", "no reply");
   }

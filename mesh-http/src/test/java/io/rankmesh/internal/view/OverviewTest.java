@@ -97,7 +97,8 @@ class OverviewTest {
             HOST  10.0.0.1:25521: 1 lost (1), 1 starting (2), 1 alive (0)
             SLOW  train[0].trainer: busy for 61 s with Step at shop.Trainer.load(Trainer.java:42)
 
-            1 host""");
+            1 host\
+            """);
     assertThat(overview.jsonLine())
         .contains(
             "\"ranks\":{\"LOST\":1,\"PENDING\":1,\"ALIVE\":1}",

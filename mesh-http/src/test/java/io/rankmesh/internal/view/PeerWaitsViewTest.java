@@ -105,7 +105,8 @@ class PeerWaitsViewTest {
                 holds up train[0-1, 3].job
                 at a.B.load(B.java:2)
             3 ranks  train[0-1, 3].job: waiting for 61 s in allReduce(float[1000], SUM) for rank 2
-                at a.B.run(B.java:9)""");
+                at a.B.run(B.java:9)\
+            """);
     assertThat(Rendered.stacks(stacks(), false).jsonLine())
         .contains(
             "\"task\":\"its function\"",
@@ -237,6 +238,7 @@ class PeerWaitsViewTest {
                 at a.B.load(B.java:2)
             999 ranks  train[1-999].job: waiting for 61 s in receive(source 0) and 998 other calls \
             for ranks 0-998
-                at a.B.run(B.java:9)""");
+                at a.B.run(B.java:9)\
+            """);
   }
 }

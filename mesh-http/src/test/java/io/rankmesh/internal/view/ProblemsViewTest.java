@@ -39,7 +39,8 @@ class ProblemsViewTest {
                 step 7
               then 7 more ranks within 800 ms:
                 7 × exited with code 1: java.io.IOException: Broken pipe (train[0-4, 6-7])
-              3 of 3 restarts used in 5m 0s; the world will be evicted at 12:00:30 unless it recovers""");
+              3 of 3 restarts used in 5m 0s; the world will be evicted at 12:00:30 unless it recovers\
+            """);
   }
 
   @Test

@@ -32,7 +32,8 @@ class ProcsViewTest {
             train[0]  10.0.0.1:25521  4711  2m 3s   150%  286 MiB*  3, 1 failed  READY
             train[1]  10.0.0.1:25521    12  -          -         -  -            FAILED: exited with code 3
             train[2]  -                  -  -          -         -  -            waiting for a host
-            * of a JVM that several ranks share""");
+            * of a JVM that several ranks share\
+            """);
   }
 
   @Test
@@ -46,7 +47,8 @@ class ProcsViewTest {
             train[1]  10.0.0.1:25521    12  -         -       -  -       EXITED: exited with code 3
             train[2]  -                  -  -         -       -  -       waiting for a host
 
-            host 10.0.0.1:25521: no reply within 2 s""");
+            host 10.0.0.1:25521: no reply within 2 s\
+            """);
   }
 
   @Test
@@ -116,7 +118,8 @@ class ProcsViewTest {
             train[0].bad[0]   learner  FAILED: IllegalStateException: boom   in step 7
             train[0].busy[0]  learner  RUNNING, handling Learn for 12 s, at Net.fit
             train[0].fine[0]  learner  RUNNING
-            train[0].past[0]  learner  STOPPED""");
+            train[0].past[0]  learner  STOPPED\
+            """);
     assertThat(report.jsonLine().replace('"', '\''))
         .contains(
             "'actors':[{'actor':'train[0].bad[0]','type':'learner','status':'FAILED',"

@@ -85,9 +85,8 @@ class PythonStacksTest {
   }
 
   private void await(Consumer<WorldStacks> assertions) {
-    Waiting.untilAsserted(
-        () ->
-            assertions.accept(Waiting.get(local.mesh().admin().stacks(SliceName.all(spec.id())))));
+    Waiting.untilAsserted(() ->
+        assertions.accept(Waiting.get(local.mesh().admin().stacks(SliceName.all(spec.id())))));
   }
 
   private static String text(WorldStacks stacks) {
@@ -95,15 +94,14 @@ class PythonStacksTest {
   }
 
   private void awaitOutlier(String pattern) {
-    await(
-        stacks -> {
-          assertThat(Outlier.of(stacks))
-              .singleElement()
-              .extracting(Outlier::text)
-              .asString()
-              .matches(pattern);
-          assertThat(text(stacks)).startsWith("1 rank   train[2]: python");
-        });
+    await(stacks -> {
+      assertThat(Outlier.of(stacks))
+          .singleElement()
+          .extracting(Outlier::text)
+          .asString()
+          .matches(pattern);
+      assertThat(text(stacks)).startsWith("1 rank   train[2]: python");
+    });
   }
 
   @Test
@@ -139,17 +137,15 @@ class PythonStacksTest {
   void leavesBusyRanksAlone() throws IOException {
     run("exec python3 $0 busy");
 
-    await(
-        stacks -> {
-          assertThat(text(stacks)).contains("at spin(train.py:6)", "at other(train.py:8)");
-          assertThat(stacks.activities())
-              .allMatch(
-                  one ->
-                      ProgramWaits.stack(one)
-                          .filter(stack -> stack.state() == Activity.State.BUSY)
-                          .isPresent());
-          assertThat(Outlier.of(stacks)).isEmpty();
-        });
+    await(stacks -> {
+      assertThat(text(stacks)).contains("at spin(train.py:6)", "at other(train.py:8)");
+      assertThat(stacks.activities())
+          .allMatch(one ->
+              ProgramWaits.stack(one)
+                  .filter(stack -> stack.state() == Activity.State.BUSY)
+                  .isPresent());
+      assertThat(Outlier.of(stacks)).isEmpty();
+    });
   }
 
   @Test
@@ -157,16 +153,15 @@ class PythonStacksTest {
   void mergesThreadsAndSubprocesses() throws IOException {
     run("exec python3 $0 workers");
 
-    await(
-        stacks -> {
-          assertThat(stacks.activities()).hasSize(3).allMatch(one -> one.ranks().size() == 3);
-          assertThat(text(stacks))
-              .contains(
-                  "thread Thread-* (fetch) of train[0-2]: waiting",
-                  "thread MainThread in a subprocess of train[0-2]: waiting",
-                  "at fetch(train.py:4)");
-          assertThat(Rendered.stacks(stacks, false).jsonLine()).contains("\"barrier(train.py:3)\"");
-        });
+    await(stacks -> {
+      assertThat(stacks.activities()).hasSize(3).allMatch(one -> one.ranks().size() == 3);
+      assertThat(text(stacks))
+          .contains(
+              "thread Thread-* (fetch) of train[0-2]: waiting",
+              "thread MainThread in a subprocess of train[0-2]: waiting",
+              "at fetch(train.py:4)");
+      assertThat(Rendered.stacks(stacks, false).jsonLine()).contains("\"barrier(train.py:3)\"");
+    });
   }
 
   /** Runs the program in a virtual environment whose py-spy is this script. */
@@ -182,12 +177,11 @@ class PythonStacksTest {
   }
 
   private void awaitNote(String note) {
-    await(
-        stacks ->
-            assertThat(text(stacks))
-                .startsWith("3 ranks  train[0-2]: python ")
-                .containsOnlyOnce("No Python frames")
-                .contains("No Python frames for train[0-2]: " + note));
+    await(stacks ->
+        assertThat(text(stacks))
+            .startsWith("3 ranks  train[0-2]: python ")
+            .containsOnlyOnce("No Python frames")
+            .contains("No Python frames for train[0-2]: " + note));
   }
 
   @Test

@@ -153,7 +153,8 @@ class StacksViewTest {
             1 rank   train[3]: is starting
             2 ranks  train[0-1].trainer: idle, last message Step 58 s to 61 s ago
 
-            Step to trainer, asked 61 s ago: 2 of 3 replied, missing train[2]""");
+            Step to trainer, asked 61 s ago: 2 of 3 replied, missing train[2]\
+            """);
   }
 
   private static RankActivity python(int from, int to, State state, String... frames) {
@@ -226,14 +227,13 @@ class StacksViewTest {
   void mergesTasksWithDifferentItems() {
     List<RankActivity> workers =
         IntStream.range(0, 6)
-            .mapToObj(
-                rank ->
-                    worker(
-                        rank,
-                        State.BUSY,
-                        "a.B.c(B.java:1)",
-                        0,
-                        Optional.of(new Activity.Task("its task", false, List.of("item " + rank)))))
+            .mapToObj(rank ->
+                worker(
+                    rank,
+                    State.BUSY,
+                    "a.B.c(B.java:1)",
+                    0,
+                    Optional.of(new Activity.Task("its task", false, List.of("item " + rank)))))
             .toList();
 
     assertThat(text(workers))
@@ -246,14 +246,8 @@ class StacksViewTest {
   void mergesFloodedActors() {
     List<RankActivity> workers =
         IntStream.range(0, 3)
-            .mapToObj(
-                rank ->
-                    worker(
-                        rank,
-                        State.WORKING,
-                        rank == 0 ? "rare" : "frequent",
-                        500,
-                        Optional.empty()))
+            .mapToObj(rank ->
+                worker(rank, State.WORKING, rank == 0 ? "rare" : "frequent", 500, Optional.empty()))
             .toList();
 
     assertThat(text(workers))

@@ -26,7 +26,8 @@ class StopViewTest {
             """
             WORLD  PROCS  ACTORS STOPPED  ABORTED  TERMINATED  KILLED
             other      0               0        0           0       0
-            train      1               1        1           0       1""");
+            train      1               1        1           0       1\
+            """);
     assertThat(StopView.of(outcome(List.of(), "train[1]"), false).errors())
         .containsExactly("train[1]: no reply; it may still be running");
     assertThat(report.jsonLine())

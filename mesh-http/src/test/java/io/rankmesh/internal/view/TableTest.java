@@ -12,7 +12,8 @@ class TableTest {
             """
             NAME        PID  DOES
             a          4711  b
-            long name     2""");
+            long name     2\
+            """);
   }
 
   @Test

@@ -150,10 +150,9 @@ class UsageViewTest {
   void showsATimeline() {
     List<TimelineEntry> entries =
         IntStream.range(0, 12)
-            .mapToObj(
-                i ->
-                    new TimelineEntry(
-                        NOW, NOW.plusSeconds(i), TimelineEntry.Kind.FAILURE, rank(i), "exited"))
+            .mapToObj(i ->
+                new TimelineEntry(
+                    NOW, NOW.plusSeconds(i), TimelineEntry.Kind.FAILURE, rank(i), "exited"))
             .toList();
     Series.Point point = new Series.Point(Instant.ofEpochMilli(7), 0, 0.12345, 1, 2.5, 3, 4);
     WorldTimeline timeline =

@@ -32,7 +32,8 @@ class WorldSummaryTest {
 
             last stderr lines of train[1]:
               no license
-              ?[31mbye""");
+              ?[31mbye\
+            """);
   }
 
   @Test
@@ -89,7 +90,8 @@ class WorldSummaryTest {
             """
             WORLD  STATUS             SHAPE          HOSTS  PROCS  LABELS
             a      AWAITING_CREATION  unknown            0  0/?    -
-            train  UNHEALTHY          host=1,slot=3      1  1/3    team=a""");
+            train  UNHEALTHY          host=1,slot=3      1  1/3    team=a\
+            """);
     assertThat(report.jsonLine())
         .startsWith(
             "{\"worlds\":[{\"name\":\"a\",\"uid\":\"none\",\"status\":\"AWAITING_CREATION\"")

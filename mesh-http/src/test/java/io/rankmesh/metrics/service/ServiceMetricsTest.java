@@ -137,25 +137,23 @@ class ServiceMetricsTest {
             "replica=2,shard=1",
             Query.class,
             spawn ->
-                Behaviors.receiveMessage(
-                    query -> {
-                      if (isFirst.getAndSet(false)) {
-                        throw new IllegalStateException("corrupt");
-                      }
-                      query.replyTo().tell(StatusReply.success("" + spawn.rank()));
-                      return Behaviors.same();
-                    }));
+                Behaviors.receiveMessage(query -> {
+                  if (isFirst.getAndSet(false)) {
+                    throw new IllegalStateException("corrupt");
+                  }
+                  query.replyTo().tell(StatusReply.success("" + spawn.rank()));
+                  return Behaviors.same();
+                }));
     ActorMesh<Query> index = TestActorMesh.of(kit, spec.withReplicas("replica")).handle();
 
     String failed = get(query(index).asReplicaRead().one()).equals("0") ? "1" : "0";
 
     assertThat(timer("asks", "outcome", "SUCCESS").count()).isEqualTo(1);
     assertThat(count("hedges")).isEqualTo(1);
-    Waiting.untilAsserted(
-        () -> {
-          assertThat(count("failures", "rank", failed, "cause", "EXCEPTION")).isEqualTo(1);
-          assertThat(count("restarts", "rank", failed)).isEqualTo(1);
-        });
+    Waiting.untilAsserted(() -> {
+      assertThat(count("failures", "rank", failed, "cause", "EXCEPTION")).isEqualTo(1);
+      assertThat(count("restarts", "rank", failed)).isEqualTo(1);
+    });
   }
 
   @Test
@@ -202,12 +200,11 @@ class ServiceMetricsTest {
             "part=1",
             Query.class,
             spawn ->
-                Behaviors.receiveMessage(
-                    query -> {
-                      isBusy.countDown();
-                      Waiting.await(mayGoOn);
-                      return Behaviors.same();
-                    }));
+                Behaviors.receiveMessage(query -> {
+                  isBusy.countDown();
+                  Waiting.await(mayGoOn);
+                  return Behaviors.same();
+                }));
     ActorMesh<Query> index = TestActorMesh.of(kit, spec).handle();
     index.cast(new Query(kit.system().ignoreRef()));
     Waiting.await(isBusy);
@@ -242,10 +239,9 @@ class ServiceMetricsTest {
     registry
         .config()
         .meterFilter(
-            MeterFilter.denyUnless(
-                id -> {
-                  throw new IllegalStateException("no new meters");
-                }));
+            MeterFilter.denyUnless(id -> {
+              throw new IllegalStateException("no new meters");
+            }));
     observe(kit.system());
     TestActorMesh<Query> index = TestActorMesh.ofProbes(kit, "part=1", Query.class);
 

@@ -23,15 +23,14 @@ public final class Callbacks {
   public static Executor threads() {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
     return callback ->
-        POOL.execute(
-            () -> {
-              Thread.currentThread().setContextClassLoader(loader);
-              try {
-                callback.run();
-              } finally {
-                Thread.currentThread().setContextClassLoader(Callbacks.class.getClassLoader());
-              }
-            });
+        POOL.execute(() -> {
+          Thread.currentThread().setContextClassLoader(loader);
+          try {
+            callback.run();
+          } finally {
+            Thread.currentThread().setContextClassLoader(Callbacks.class.getClassLoader());
+          }
+        });
   }
 
   /**

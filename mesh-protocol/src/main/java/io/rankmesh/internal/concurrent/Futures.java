@@ -45,11 +45,10 @@ public final class Futures {
   public static <T> CompletableFuture<Optional<T>> attempt(CompletionStage<T> stage) {
     return stage
         .toCompletableFuture()
-        .handle(
-            (value, failure) -> {
-              log(failure);
-              return Optional.ofNullable(value);
-            });
+        .handle((value, failure) -> {
+          log(failure);
+          return Optional.ofNullable(value);
+        });
   }
 
   private static void log(@Nullable Throwable failure) {

@@ -54,12 +54,11 @@ public final class UnsupportedSettings {
   private void checkActors() {
     config
         .getObject("akka.actor.deployment")
-        .forEach(
-            (actors, deployment) ->
-                refuse(
-                    "akka.actor.deployment." + ConfigUtil.quoteString(actors),
-                    path -> deployment instanceof ConfigObject keys && affectsMesh(actors, keys),
-                    "also matches actors of the mesh; begin the path with the name of your own actor"));
+        .forEach((actors, deployment) ->
+            refuse(
+                "akka.actor.deployment." + ConfigUtil.quoteString(actors),
+                path -> deployment instanceof ConfigObject keys && affectsMesh(actors, keys),
+                "also matches actors of the mesh; begin the path with the name of your own actor"));
     for (String mailbox : SYSTEM_MAILBOXES) {
       refuse(
           mailbox + ".mailbox-type",
@@ -86,9 +85,8 @@ public final class UnsupportedSettings {
     String top = actors.replaceFirst("^/([^/]*).*", "$1");
     boolean matches =
         Stream.of("mesh-host", "mesh-proc")
-            .anyMatch(
-                agent ->
-                    top.endsWith("*") ? agent.startsWith(top.replace("*", "")) : agent.equals(top));
+            .anyMatch(agent ->
+                top.endsWith("*") ? agent.startsWith(top.replace("*", "")) : agent.equals(top));
     return matches && (actors.endsWith("*") || deployment.containsKey("mailbox"));
   }
 

@@ -19,11 +19,10 @@ public final class RunningTime {
   public static CompletableFuture<Void> after(Duration delay) {
     long start = nanos();
     return Background.completeOnTimeout(new CompletableFuture<Void>(), null, delay)
-        .thenCompose(
-            passed -> {
-              Duration rest = delay.minusNanos(nanos() - start);
-              return rest.isNegative() ? CompletableFuture.completedFuture(null) : after(rest);
-            });
+        .thenCompose(passed -> {
+          Duration rest = delay.minusNanos(nanos() - start);
+          return rest.isNegative() ? CompletableFuture.completedFuture(null) : after(rest);
+        });
   }
 
   private static long nanos() {

@@ -69,10 +69,9 @@ public final class Timers<T> {
 
   /** Creates a behavior with timers, like {@link Behaviors#withTimers}. */
   public static <T> Behavior<T> withTimers(Function<Timers<T>, Behavior<T>> factory) {
-    return Behaviors.setup(
-        context ->
-            withTimers(
-                System::nanoTime, pausesOf(context.getSystem(), AwakeClock::pausedNanos), factory));
+    return Behaviors.setup(context ->
+        withTimers(
+            System::nanoTime, pausesOf(context.getSystem(), AwakeClock::pausedNanos), factory));
   }
 
   /**

@@ -53,12 +53,11 @@ final class AkkaSerializers {
   }
 
   Payload write(Serializer serializer, Object value) throws IOException {
-    return withTransportInformation(
-        () ->
-            new Payload(
-                serializer.identifier(),
-                Serializers.manifestFor(serializer, value),
-                serializer.toBinary(value)));
+    return withTransportInformation(() ->
+        new Payload(
+            serializer.identifier(),
+            Serializers.manifestFor(serializer, value),
+            serializer.toBinary(value)));
   }
 
   Object read(Payload payload) {

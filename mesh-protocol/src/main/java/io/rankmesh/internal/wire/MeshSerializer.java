@@ -142,11 +142,10 @@ public final class MeshSerializer extends SerializerWithStringManifest {
   /** Writes a value, and returns its manifest. */
   String write(Object value, PayloadOutput out) throws IOException {
     ObjectMapper mapper = mapperFor(typeOf(value));
-    return registry.withTransportInformation(
-        () -> {
-          mapper.writeValue(out, value);
-          return manifest(value);
-        });
+    return registry.withTransportInformation(() -> {
+      mapper.writeValue(out, value);
+      return manifest(value);
+    });
   }
 
   Object read(Payload payload, boolean isShared) throws IOException {

@@ -48,10 +48,9 @@ public record TypedSelection<T>(ActorSystem<?> system, String path) {
 
   /** Returns an actor that forwards its messages, for code that needs an {@link ActorRef}. */
   public Behavior<T> forwarder() {
-    return Behaviors.receiveMessage(
-        message -> {
-          tell(message);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      tell(message);
+      return Behaviors.same();
+    });
   }
 }

@@ -26,10 +26,9 @@ public record ProcIncarnations(WorldId world, RankSet ranks, long incarnation) {
       ranks.computeIfAbsent(key, k -> new ArrayList<>()).add(proc.id().rank().value());
     }
     return ranks.entrySet().stream()
-        .map(
-            same ->
-                new ProcIncarnations(
-                    same.getKey().world, RankSet.of(same.getValue()), same.getKey().incarnation))
+        .map(same ->
+            new ProcIncarnations(
+                same.getKey().world, RankSet.of(same.getValue()), same.getKey().incarnation))
         .toList();
   }
 

@@ -111,13 +111,12 @@ class ElasticPoolTest {
     CountDownLatch ran = new CountDownLatch(1000);
     for (int i = 0; i < 1000; i++) {
       int number = i;
-      pool.execute(
-          () -> {
-            ran.countDown();
-            if (number % 100 == 0) {
-              throw new IllegalStateException("a task of the test fails");
-            }
-          });
+      pool.execute(() -> {
+        ran.countDown();
+        if (number % 100 == 0) {
+          throw new IllegalStateException("a task of the test fails");
+        }
+      });
     }
     Waiting.await(ran);
   }
@@ -126,11 +125,10 @@ class ElasticPoolTest {
   private void hold(int tasks) {
     CountDownLatch begun = new CountDownLatch(tasks);
     for (int i = 0; i < tasks; i++) {
-      pool.execute(
-          () -> {
-            begun.countDown();
-            Waiting.await(released);
-          });
+      pool.execute(() -> {
+        begun.countDown();
+        Waiting.await(released);
+      });
     }
     Waiting.await(begun);
   }

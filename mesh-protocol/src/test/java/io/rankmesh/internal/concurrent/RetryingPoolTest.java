@@ -49,11 +49,10 @@ class RetryingPoolTest {
     RetryingPool pool = pool(Integer.MAX_VALUE);
     CountDownLatch together = new CountDownLatch(3);
     for (int i = 0; i < 3; i++) {
-      pool.execute(
-          () -> {
-            together.countDown();
-            Waiting.await(together);
-          });
+      pool.execute(() -> {
+        together.countDown();
+        Waiting.await(together);
+      });
     }
 
     isAtLimit = false;

@@ -13,10 +13,9 @@ class SerialExecutorTest {
 
   @Test
   void continuesAfterATaskThatThrows() {
-    serial.execute(
-        () -> {
-          throw new AssertionError("broken");
-        });
+    serial.execute(() -> {
+      throw new AssertionError("broken");
+    });
     serial.execute(() -> ran.add(1));
     submitted.remove(0).run();
     serial.execute(() -> ran.add(2));
@@ -29,11 +28,10 @@ class SerialExecutorTest {
   void laterTasksWaitForTheFirst() {
     SerialExecutor direct = new SerialExecutor(Runnable::run);
 
-    direct.runFirst(
-        () -> {
-          direct.execute(() -> ran.add(2));
-          ran.add(1);
-        });
+    direct.runFirst(() -> {
+      direct.execute(() -> ran.add(2));
+      ran.add(1);
+    });
 
     assertThat(ran).containsExactly(1, 2);
   }

@@ -36,9 +36,8 @@ class MessagesOnTheWireTest {
     assertThat(wire.samples(type))
         .isNotEmpty()
         .allSatisfy(wire::verify)
-        .allSatisfy(
-            message ->
-                assertThat(wire.serializerOf(message).identifier()).isEqualTo(MeshWire.MESH_CBOR));
+        .allSatisfy(message ->
+            assertThat(wire.serializerOf(message).identifier()).isEqualTo(MeshWire.MESH_CBOR));
   }
 
   @ParameterizedTest(name = "SY-1: {0}")
@@ -83,9 +82,8 @@ class MessagesOnTheWireTest {
           .filteredOn(field -> !field.equals("@type"))
           .containsExactlyInAnyOrderElementsOf(
               components.stream().map(RecordComponent::getName).toList());
-      components.forEach(
-          component ->
-              hasNoFieldsButComponents(tree.get(component.getName()), get(component, value)));
+      components.forEach(component ->
+          hasNoFieldsButComponents(tree.get(component.getName()), get(component, value)));
     }
   }
 

@@ -57,12 +57,11 @@ class OtherVersionsTest {
   static Stream<Arguments> components() {
     return ProtocolTypes.messages().stream()
         .flatMap(type -> Stream.of(type.getRecordComponents()))
-        .map(
-            component ->
-                Arguments.of(
-                    ProtocolTypes.shortName(component.getDeclaringRecord()),
-                    component.getName(),
-                    component));
+        .map(component ->
+            Arguments.of(
+                ProtocolTypes.shortName(component.getDeclaringRecord()),
+                component.getName(),
+                component));
   }
 
   @Test

@@ -13,12 +13,11 @@ public record LargeReplies(ControlTransport transport) {
     if (!confirmIfInTransit(replyTo)) {
       transport
           .send(replyTo, reply)
-          .whenComplete(
-              (done, failure) -> {
-                if (failure != null) {
-                  new ReplyReturned(String.valueOf(failure.getMessage())).sendTo(replyTo);
-                }
-              });
+          .whenComplete((done, failure) -> {
+            if (failure != null) {
+              new ReplyReturned(String.valueOf(failure.getMessage())).sendTo(replyTo);
+            }
+          });
     }
   }
 

@@ -164,14 +164,13 @@ public final class Subscriptions {
   /** Sends a change to the matching subscribers, unless their first state already includes it. */
   void publish(Effect.Publish change) {
     Version next = change.version();
-    subscriptions.replaceAll(
-        (subscriber, known) -> {
-          if (!change.matches(known.filter()) || known.version().revision() >= next.revision()) {
-            return known;
-          }
-          deliver(subscriber, new WorldUpdate.Next(known.version(), next, change.delta()));
-          return new Subscription(known.filter(), next);
-        });
+    subscriptions.replaceAll((subscriber, known) -> {
+      if (!change.matches(known.filter()) || known.version().revision() >= next.revision()) {
+        return known;
+      }
+      deliver(subscriber, new WorldUpdate.Next(known.version(), next, change.delta()));
+      return new Subscription(known.filter(), next);
+    });
   }
 
   void onShutdown() {
@@ -200,17 +199,16 @@ public final class Subscriptions {
   private void deliver(ActorRef<Notification> subscriber, Notification message) {
     transport
         .deliver(subscriber, message)
-        .whenComplete(
-            (delivered, why) -> {
-              if (why != null && message instanceof WorldUpdate) {
-                self.tell(new UpdateReturned(subscriber, why));
-              } else if (why != null) {
-                LOG.info(
-                    "system: the notification {} did not reach a subscriber on {}: {}",
-                    message.getClass().getSimpleName(),
-                    subscriber.path().address(),
-                    why.getMessage());
-              }
-            });
+        .whenComplete((delivered, why) -> {
+          if (why != null && message instanceof WorldUpdate) {
+            self.tell(new UpdateReturned(subscriber, why));
+          } else if (why != null) {
+            LOG.info(
+                "system: the notification {} did not reach a subscriber on {}: {}",
+                message.getClass().getSimpleName(),
+                subscriber.path().address(),
+                why.getMessage());
+          }
+        });
   }
 }

@@ -105,12 +105,11 @@ final class StragglerDetector {
   /** Returns the mean wait of each rank that has samples for at least half of the window. */
   private Map<Integer, Double> means() {
     Map<Integer, Double> means = new TreeMap<>();
-    waits.forEach(
-        (rank, wait) -> {
-          if (wait.getCount() >= samples / 2) {
-            means.put(rank, wait.getAverage());
-          }
-        });
+    waits.forEach((rank, wait) -> {
+      if (wait.getCount() >= samples / 2) {
+        means.put(rank, wait.getAverage());
+      }
+    });
     return means;
   }
 

@@ -40,13 +40,10 @@ final class UsageSeries {
       Row row = row(measure, at, width, samples, values);
       values
           .aggregate(measure, at)
-          .ifPresent(
-              all -> {
-                aggregates
-                    .computeIfAbsent(measure, any -> new Downsampler<>())
-                    .add(all, MAX_POINTS);
-                added.add(row);
-              });
+          .ifPresent(all -> {
+            aggregates.computeIfAbsent(measure, any -> new Downsampler<>()).add(all, MAX_POINTS);
+            added.add(row);
+          });
     }
     long affordable = RANK_BUDGET_BYTES / Float.BYTES / widestRow / Math.max(1, aggregates.size());
     int capacity = (int) Math.max(Downsampler.MIN_CAPACITY, Math.min(MAX_POINTS, affordable));

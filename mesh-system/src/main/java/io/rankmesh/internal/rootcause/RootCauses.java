@@ -131,11 +131,10 @@ public final class RootCauses {
       found =
           left.stream()
               .filter(RootCauses::mayFollow)
-              .filter(
-                  group ->
-                      left.stream()
-                          .filter(other -> isFarRarer(other, group, byType))
-                          .anyMatch(other -> isAtSameTime(other, group)))
+              .filter(group ->
+                  left.stream()
+                      .filter(other -> isFarRarer(other, group, byType))
+                      .anyMatch(other -> isAtSameTime(other, group)))
               .toList();
       crowds.addAll(found);
     } while (left.removeAll(found)); // removing groups changes the counts by type

@@ -91,11 +91,10 @@ class UsageSeriesTest {
     }
     assertThat(series.of(Optional.of(RankSet.range(99_999, 100_000)), Instant::ofEpochMilli))
         .hasSize(2)
-        .allSatisfy(
-            one ->
-                assertThat(one.points())
-                    .hasSizeGreaterThan(2)
-                    .allMatch(point -> point.maxRank() == 99_999));
+        .allSatisfy(one ->
+            assertThat(one.points())
+                .hasSizeGreaterThan(2)
+                .allMatch(point -> point.maxRank() == 99_999));
   }
 
   @Test

@@ -296,15 +296,13 @@ public final class ChildTable {
   /** Returns the stops whose procs have all exited. Each stop is returned once. */
   public List<StopDone> complete() {
     List<StopDone> done = new ArrayList<>();
-    stops.forEach(
-        (id, stop) -> {
-          if (stop.awaited().isEmpty()) {
-            done.add(new StopDone(id, List.copyOf(stop.exited().values())));
-          }
-        });
-    done.forEach(
-        stop ->
-            requireNonNull(stops.remove(stop.stop())).world().ifPresent(this::forgetIncarnations));
+    stops.forEach((id, stop) -> {
+      if (stop.awaited().isEmpty()) {
+        done.add(new StopDone(id, List.copyOf(stop.exited().values())));
+      }
+    });
+    done.forEach(stop ->
+        requireNonNull(stops.remove(stop.stop())).world().ifPresent(this::forgetIncarnations));
     return done;
   }
 

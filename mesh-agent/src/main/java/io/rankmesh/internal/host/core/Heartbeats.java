@@ -46,14 +46,13 @@ public final class Heartbeats {
     List<ProcIncarnation> unreachable = new ArrayList<>();
     List<ProcIncarnation> lost = new ArrayList<>();
     unanswered.replaceAll((proc, count) -> count + 1);
-    unanswered.forEach(
-        (proc, count) -> {
-          if (count > lostAfter) {
-            lost.add(proc);
-          } else if (count > unreachableAfter) {
-            unreachable.add(proc);
-          }
-        });
+    unanswered.forEach((proc, count) -> {
+      if (count > lostAfter) {
+        lost.add(proc);
+      } else if (count > unreachableAfter) {
+        unreachable.add(proc);
+      }
+    });
     return new Silent(unreachable, lost);
   }
 

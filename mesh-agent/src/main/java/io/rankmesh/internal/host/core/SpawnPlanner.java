@@ -41,19 +41,18 @@ public final class SpawnPlanner {
     /** Returns one launch per proc, in the order of ranks. */
     public static List<Launch> of(SpawnProc spawn) {
       return spawn.procs().stream()
-          .map(
-              proc ->
-                  new Launch(
-                      proc,
-                      spawn.uid(),
-                      spawn.environment(),
-                      spawn.shape(),
-                      spawn.procsPerHost(),
-                      spawn.group(),
-                      spawn.isLeased(),
-                      spawn.gracePeriod(),
-                      spawn.outputReader(),
-                      spawn.plannedRestarts().contains(proc.id().rank().value())))
+          .map(proc ->
+              new Launch(
+                  proc,
+                  spawn.uid(),
+                  spawn.environment(),
+                  spawn.shape(),
+                  spawn.procsPerHost(),
+                  spawn.group(),
+                  spawn.isLeased(),
+                  spawn.gracePeriod(),
+                  spawn.outputReader(),
+                  spawn.plannedRestarts().contains(proc.id().rank().value())))
           .toList();
     }
 

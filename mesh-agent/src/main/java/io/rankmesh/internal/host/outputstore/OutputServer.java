@@ -118,11 +118,9 @@ final class OutputServer {
    * @param isListening set by the server while it wants to receive {@link Changed}
    */
   static Behavior<Command> create(String node, OutputSettings settings, AtomicBoolean isListening) {
-    return Behaviors.setup(
-        context ->
-            Timers.withTimers(
-                timers ->
-                    new OutputServer(context, timers, node, settings, isListening).running()));
+    return Behaviors.setup(context ->
+        Timers.withTimers(
+            timers -> new OutputServer(context, timers, node, settings, isListening).running()));
   }
 
   private Behavior<Command> running() {

@@ -109,14 +109,13 @@ public final class HostedServices {
       followed = latest;
       reportSoon();
     }
-    services.forEach(
-        (id, service) -> {
-          service.expect(plan.arriving().getOrDefault(id, RankSet.none()));
-          service.delete(plan.obsolete().getOrDefault(id, Set.of()));
-          if (plan.ready().contains(id) && service.ready.complete(Done.getInstance())) {
-            reportSoon();
-          }
-        });
+    services.forEach((id, service) -> {
+      service.expect(plan.arriving().getOrDefault(id, RankSet.none()));
+      service.delete(plan.obsolete().getOrDefault(id, Set.of()));
+      if (plan.ready().contains(id) && service.ready.complete(Done.getInstance())) {
+        reportSoon();
+      }
+    });
   }
 
   /**
@@ -224,15 +223,14 @@ public final class HostedServices {
       this.ready = ready;
       this.files =
           spec.localShards()
-              .map(
-                  disk ->
-                      new ShardFiles(
-                          spec.id(),
-                          layout.shards().size(),
-                          disk,
-                          ShardFiles.Times.DEFAULT,
-                          preparations::onOwnThread,
-                          () -> agent.tell(new ServiceEvent.ShardsListed())));
+              .map(disk ->
+                  new ShardFiles(
+                      spec.id(),
+                      layout.shards().size(),
+                      disk,
+                      ShardFiles.Times.DEFAULT,
+                      preparations::onOwnThread,
+                      () -> agent.tell(new ServiceEvent.ShardsListed())));
       files.ifPresent(ShardFiles::start);
     }
 
@@ -347,19 +345,18 @@ public final class HostedServices {
       Set<Integer> serving = new HashSet<>();
       Map<Integer, String> hung = new HashMap<>();
       Map<Integer, String> stuck = new HashMap<>();
-      members.forEach(
-          (proc, state) -> {
-            if (state instanceof State.Failing failing) {
-              failures.failed(rank(proc), failing.error(), /* isDown= */ true, agent.now());
-            } else if (state instanceof State.Stuck blocked) {
-              stuck.put(rank(proc), blocked.activity());
-            } else if (!(state instanceof State.Loading) && !isStopping.test(proc)) {
-              serving.add(rank(proc));
-            }
-            if (state instanceof State.Hung busy) {
-              hung.put(rank(proc), busy.activity());
-            }
-          });
+      members.forEach((proc, state) -> {
+        if (state instanceof State.Failing failing) {
+          failures.failed(rank(proc), failing.error(), /* isDown= */ true, agent.now());
+        } else if (state instanceof State.Stuck blocked) {
+          stuck.put(rank(proc), blocked.activity());
+        } else if (!(state instanceof State.Loading) && !isStopping.test(proc)) {
+          serving.add(rank(proc));
+        }
+        if (state instanceof State.Hung busy) {
+          hung.put(rank(proc), busy.activity());
+        }
+      });
       // The end of a backoff changes the report.
       failures
           .backoffLeft(agent.now())

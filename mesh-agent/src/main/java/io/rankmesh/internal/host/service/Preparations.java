@@ -171,11 +171,10 @@ public final class Preparations {
       Optional<?> old = task.value.join();
       task.value = new CompletableFuture<>();
       task.isUrgent = true;
-      onOwnThread(
-          () -> {
-            close(task, old);
-            enqueue(task);
-          });
+      onOwnThread(() -> {
+        close(task, old);
+        enqueue(task);
+      });
     }
   }
 

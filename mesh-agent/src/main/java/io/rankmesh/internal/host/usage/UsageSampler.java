@@ -72,10 +72,9 @@ public final class UsageSampler implements AutoCloseable {
   public CompletableFuture<HostUsage> read(Instant now, Duration maxAge, Supplier<Procs> procs) {
     Sample sample =
         latest
-            .filter(
-                last ->
-                    !last.usage().isDone()
-                        || Duration.between(last.at(), now).abs().compareTo(maxAge) < 0)
+            .filter(last ->
+                !last.usage().isDone()
+                    || Duration.between(last.at(), now).abs().compareTo(maxAge) < 0)
             .orElseGet(() -> new Sample(now, start(procs.get())));
     latest = Optional.of(sample);
     return sample.usage();
@@ -84,12 +83,11 @@ public final class UsageSampler implements AutoCloseable {
   private CompletableFuture<HostUsage> start(Procs procs) {
     return completedFuture(procs)
         .thenComposeAsync(this::sample, thread)
-        .whenComplete(
-            (usage, failure) -> {
-              if (failure != null) {
-                LOG.error("can't sample the resource usage of this host's procs", failure);
-              }
-            });
+        .whenComplete((usage, failure) -> {
+          if (failure != null) {
+            LOG.error("can't sample the resource usage of this host's procs", failure);
+          }
+        });
   }
 
   private CompletableFuture<HostUsage> sample(Procs procs) {

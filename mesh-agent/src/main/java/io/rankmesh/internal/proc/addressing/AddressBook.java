@@ -170,11 +170,10 @@ public final class AddressBook {
       return Optional.of(toNode(links.self(), incarnation));
     }
     return address(to)
-        .map(
-            known ->
-                toNode(
-                    known.node(),
-                    known.incarnation().map(Incarnation::number).orElse(Target.ANY_INCARNATION)));
+        .map(known ->
+            toNode(
+                known.node(),
+                known.incarnation().map(Incarnation::number).orElse(Target.ANY_INCARNATION)));
   }
 
   private Route toNode(String node, long incarnation) {

@@ -439,13 +439,12 @@ public final class ProcMessaging implements LinkedProc {
    */
   public static void logUnhandledReturns(ActorSystem<?> system) {
     Behavior<SuppressedDeadLetter> behavior =
-        Behaviors.receive(
-            (context, letter) -> {
-              if (letter.message() instanceof Undeliverable returned) {
-                Links.get(context.getSystem()).lost(returned);
-              }
-              return Behaviors.same();
-            });
+        Behaviors.receive((context, letter) -> {
+          if (letter.message() instanceof Undeliverable returned) {
+            Links.get(context.getSystem()).lost(returned);
+          }
+          return Behaviors.same();
+        });
     ActorRef<SuppressedDeadLetter> logger =
         system.systemActorOf(behavior, "mesh-unhandled-messages", MeshProps.AGENT);
     Adapter.toClassic(system)

@@ -131,19 +131,18 @@ public final class Rendezvous {
             to.actor(ProcMessage.AGENT_NAME, 0).inbox(),
             request,
             proc.addresses()::onReturned)
-        .whenComplete(
-            (delivered, failure) -> {
-              if (failure != null && !isForLackOfAddress(to, failure)) {
-                state.completeExceptionally(failure);
-              } else if (!state.isDone()) { // the reply may get lost
-                system
-                    .scheduler()
-                    .scheduleOnce(
-                        setup.settings().retryInterval(),
-                        () -> send(to, request, state, forget),
-                        MeshProps.executor(system));
-              }
-            });
+        .whenComplete((delivered, failure) -> {
+          if (failure != null && !isForLackOfAddress(to, failure)) {
+            state.completeExceptionally(failure);
+          } else if (!state.isDone()) { // the reply may get lost
+            system
+                .scheduler()
+                .scheduleOnce(
+                    setup.settings().retryInterval(),
+                    () -> send(to, request, state, forget),
+                    MeshProps.executor(system));
+          }
+        });
   }
 
   private boolean isForLackOfAddress(ProcId to, Throwable failure) {

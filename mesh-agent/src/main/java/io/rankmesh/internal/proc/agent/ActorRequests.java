@@ -48,15 +48,14 @@ public record ActorRequests(
     Instant startedAt = setup.now();
     boolean isStopping = ledger.isStopping();
     start(spawn)
-        .whenComplete(
-            (reference, failure) ->
-                spawn
-                    .replyTo()
-                    .tell(
-                        failure == null
-                            ? began(spawn, reference, startedAt)
-                            : new GspawnResult.Error(
-                                configuration.rank(), Throwables.message(failure), isStopping)));
+        .whenComplete((reference, failure) ->
+            spawn
+                .replyTo()
+                .tell(
+                    failure == null
+                        ? began(spawn, reference, startedAt)
+                        : new GspawnResult.Error(
+                            configuration.rank(), Throwables.message(failure), isStopping)));
   }
 
   private CompletableFuture<ActorRef<Object>> start(Gspawn spawn) {
@@ -85,14 +84,13 @@ public record ActorRequests(
             Optional.empty(),
             /* service= */ Optional.empty(),
             (ports, runtime) -> spawn.behavior().apply(ports))
-        .whenComplete(
-            (reference, failure) -> {
-              if (failure == null) {
-                spawn.begun().complete(reference.narrow());
-              } else {
-                spawn.begun().completeExceptionally(failure);
-              }
-            });
+        .whenComplete((reference, failure) -> {
+          if (failure == null) {
+            spawn.begun().complete(reference.narrow());
+          } else {
+            spawn.begun().completeExceptionally(failure);
+          }
+        });
   }
 
   public void onCreateOrUpdate(CreateOrUpdate create) {
@@ -152,12 +150,11 @@ public record ActorRequests(
       ledger.refused(name.value(), origin, why, setup.now());
     } else {
       start(name.value(), origin, spec.actorType(), spec.params(), Slice.all(spec.shape()))
-          .whenComplete(
-              (reference, failure) -> {
-                if (failure != null) { // a successful start is already in the ledger
-                  ledger.refused(name.value(), origin, Throwables.message(failure), setup.now());
-                }
-              });
+          .whenComplete((reference, failure) -> {
+            if (failure != null) { // a successful start is already in the ledger
+              ledger.refused(name.value(), origin, Throwables.message(failure), setup.now());
+            }
+          });
     }
     return ledger.state(name, setup.now());
   }

@@ -170,14 +170,13 @@ public final class Handover {
         .find(signal.getRef())
         .filter(actor -> reason.isPresent() && !(signal instanceof ChildFailed))
         .filter(actor -> !actor.guard().mayDeferReplies() && messaging.owesReply(actor.id()))
-        .ifPresent(
-            actor ->
-                context
-                    .getLog()
-                    .warn(
-                        "{}: was stopped before it had answered all asks; if it was still working on them, declare a stop message with withStopMessage, and let it finish that work before it stops, or {}",
-                        messaging.nameOf(actor.id()),
-                        ActorLifecycle.RAISE_SHUTDOWN_TIMEOUT));
+        .ifPresent(actor ->
+            context
+                .getLog()
+                .warn(
+                    "{}: was stopped before it had answered all asks; if it was still working on them, declare a stop message with withStopMessage, and let it finish that work before it stops, or {}",
+                    messaging.nameOf(actor.id()),
+                    ActorLifecycle.RAISE_SHUTDOWN_TIMEOUT));
   }
 
   /**

@@ -150,11 +150,10 @@ public final class Supervisor {
       ActorRef<ProcAgentCommand> agent = context.getSelf();
       ProcAgentCommand acknowledged = new ProcAgentCommand.ReportAcknowledged(joins);
       Behavior<Ack> behavior =
-          Behaviors.receiveMessage(
-              ack -> {
-                agent.tell(acknowledged);
-                return Behaviors.same();
-              });
+          Behaviors.receiveMessage(ack -> {
+            agent.tell(acknowledged);
+            return Behaviors.same();
+          });
       ackReceiver = Optional.of(context.spawnAnonymous(behavior, MeshProps.SAME_AS_PARENT));
     }
     return ackReceiver.get();

@@ -88,14 +88,11 @@ public final class SystemJoin {
       ActorRef<ProcAgentCommand> parent) {
     MessageAdapters<Command> adapters = new MessageAdapters<>();
     return adapters.around(
-        Behaviors.setup(
-            context -> {
-              context.getSelf().tell(new Ask(setup.settings().joinInterval()));
-              return Timers.withTimers(
-                  timers ->
-                      new SystemJoin(context, adapters, timers, setup, atLeast, agent, parent)
-                          .running());
-            }));
+        Behaviors.setup(context -> {
+          context.getSelf().tell(new Ask(setup.settings().joinInterval()));
+          return Timers.withTimers(timers ->
+              new SystemJoin(context, adapters, timers, setup, atLeast, agent, parent).running());
+        }));
   }
 
   private Behavior<Command> running() {

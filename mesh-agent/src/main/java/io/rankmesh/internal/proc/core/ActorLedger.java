@@ -351,15 +351,14 @@ public final class ActorLedger {
   List<ActorInfo> lastTerminated() {
     return ended.values().stream()
         .skip(Math.max(0, ended.size() - retention))
-        .map(
-            entry ->
-                new ActorInfo(
-                    entry.actor,
-                    entry.origin.actorType(),
-                    entry.failure.<Status>map(Status.Failed::new).orElse(new Status.Stopped()),
-                    Optional.empty(),
-                    Optional.empty(),
-                    entry.changedAt))
+        .map(entry ->
+            new ActorInfo(
+                entry.actor,
+                entry.origin.actorType(),
+                entry.failure.<Status>map(Status.Failed::new).orElse(new Status.Stopped()),
+                Optional.empty(),
+                Optional.empty(),
+                entry.changedAt))
         .toList();
   }
 

@@ -99,15 +99,14 @@ public record Introspection(
 
   private Stream<ActorInfo> live(Instant now) {
     return ledger.liveTypes().entrySet().stream()
-        .map(
-            live ->
-                new ActorInfo(
-                    live.getKey(),
-                    live.getValue(),
-                    new Status.Running(),
-                    activity.apply(live.getKey()),
-                    children.apply(live.getKey()),
-                    now));
+        .map(live ->
+            new ActorInfo(
+                live.getKey(),
+                live.getValue(),
+                new Status.Running(),
+                activity.apply(live.getKey()),
+                children.apply(live.getKey()),
+                now));
   }
 
   private ActorInfo agent(Instant now) {

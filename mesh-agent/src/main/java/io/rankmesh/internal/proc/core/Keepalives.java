@@ -50,11 +50,10 @@ public final class Keepalives {
   /** Forgets the keepalives that have expired, and returns the timeouts of their owners. */
   public synchronized List<OwnerTimedOut> expire(Instant awakeTime) {
     List<OwnerTimedOut> due = new ArrayList<>();
-    running.forEach(
-        (actor, keepalive) ->
-            keepalive
-                .filter(latest -> latest.hasExpired(awakeTime))
-                .ifPresent(latest -> due.add(new OwnerTimedOut(actor, latest.timeout()))));
+    running.forEach((actor, keepalive) ->
+        keepalive
+            .filter(latest -> latest.hasExpired(awakeTime))
+            .ifPresent(latest -> due.add(new OwnerTimedOut(actor, latest.timeout()))));
     due.forEach(this::onExpired);
     return due;
   }

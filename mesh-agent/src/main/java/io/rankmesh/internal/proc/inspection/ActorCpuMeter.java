@@ -30,14 +30,13 @@ public final class ActorCpuMeter {
     long now = System.nanoTime();
     long elapsed = now - observedAt;
     observedAt = now;
-    ActorThread.forEachThread(
-        (thread, last) -> {
-          if (last.isInside(thread) && thread.getState() == Thread.State.RUNNABLE) {
-            profiles
-                .computeIfAbsent(thread, none -> new CpuProfile())
-                .add(last.actor().owner(), elapsed);
-          }
-        });
+    ActorThread.forEachThread((thread, last) -> {
+      if (last.isInside(thread) && thread.getState() == Thread.State.RUNNABLE) {
+        profiles
+            .computeIfAbsent(thread, none -> new CpuProfile())
+            .add(last.actor().owner(), elapsed);
+      }
+    });
   }
 
   /**
@@ -54,18 +53,15 @@ public final class ActorCpuMeter {
     Map<Thread, Long> earlier = cpuTimes;
     cpuTimes = new HashMap<>();
     Map<ProcId, Double> cores = new HashMap<>();
-    ActorThread.forEachThread(
-        (thread, last) -> {
-          long total = threads.getThreadCpuTime(thread.getId()); // -1 after its end
-          cpuTimes.put(thread, total);
-          long used = Math.max(0, total - earlier.getOrDefault(thread, 0L));
-          sampledAt.ifPresent(
-              since ->
-                  shares(thread, last, used, since)
-                      .forEach(
-                          (proc, time) ->
-                              cores.merge(proc, (double) time / (now - since), Double::sum)));
-        });
+    ActorThread.forEachThread((thread, last) -> {
+      long total = threads.getThreadCpuTime(thread.getId()); // -1 after its end
+      cpuTimes.put(thread, total);
+      long used = Math.max(0, total - earlier.getOrDefault(thread, 0L));
+      sampledAt.ifPresent(since ->
+          shares(thread, last, used, since)
+              .forEach(
+                  (proc, time) -> cores.merge(proc, (double) time / (now - since), Double::sum)));
+    });
     profiles.clear();
     Optional<Map<ProcId, Double>> result = sampledAt.map(since -> cores);
     sampledAt = Optional.of(now);

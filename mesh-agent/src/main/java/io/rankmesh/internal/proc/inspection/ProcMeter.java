@@ -57,11 +57,10 @@ public final class ProcMeter implements Extension {
     Map<Measure, Double> values = new EnumMap<>(jvm.sample());
     return waits
         .sample(List.of(proc))
-        .thenApply(
-            fractions -> {
-              fractions.values().forEach(fraction -> values.put(Measure.WAIT, fraction));
-              return new ProcUsage(values, List.of());
-            });
+        .thenApply(fractions -> {
+          fractions.values().forEach(fraction -> values.put(Measure.WAIT, fraction));
+          return new ProcUsage(values, List.of());
+        });
   }
 
   /** Splits the samples of a shared JVM into that of the whole JVM, and those of its ranks. */

@@ -123,10 +123,9 @@ public final class StackReader {
     this.asks =
         Router.get(system).requests().progress(world).stream()
             .filter(request -> !computeActors.contains(request.actor()))
-            .filter(
-                request ->
-                    request.missing().isEmpty()
-                        || request.missing().stream().anyMatch(requested::contains))
+            .filter(request ->
+                request.missing().isEmpty()
+                    || request.missing().stream().anyMatch(requested::contains))
             .toList();
     this.dump = new ThreadDump(actorOn, this::ranOn);
     this.sampled =

@@ -119,13 +119,11 @@ final class ThreadDump {
   /** Returns the actor that holds the lock for which a thread waits, if this is certain. */
   Optional<ActorId> lockedBy(ThreadInfo thread) {
     return Optional.ofNullable(threads.get(thread.getLockOwnerId()))
-        .flatMap(
-            holder ->
-                Optional.ofNullable(actorOn.get(holder.getThreadId()))
-                    .filter(
-                        actor ->
-                            thread.getThreadState() == Thread.State.BLOCKED
-                                || !isYoungerThanWaiters(holder, actor)))
+        .flatMap(holder ->
+            Optional.ofNullable(actorOn.get(holder.getThreadId()))
+                .filter(actor ->
+                    thread.getThreadState() == Thread.State.BLOCKED
+                        || !isYoungerThanWaiters(holder, actor)))
         .map(actor -> actor.source().actor());
   }
 

@@ -46,11 +46,9 @@ public final class WaitMeter {
   public CompletableFuture<Map<ProcId, Double>> sample(List<LocalProc> procs) {
     if (!latest.isDone()) {
       if (++skipped == 2) {
-        reading.ifPresent(
-            proc ->
-                LOG.warn(
-                    "{}: waits are not measured, because a supplier of reportProgress blocks",
-                    proc));
+        reading.ifPresent(proc ->
+            LOG.warn(
+                "{}: waits are not measured, because a supplier of reportProgress blocks", proc));
       }
       return completedFuture(Map.of());
     }

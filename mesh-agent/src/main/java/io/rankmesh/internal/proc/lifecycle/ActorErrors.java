@@ -84,11 +84,10 @@ final class ActorErrors {
     }
     Optional<ActorRef> actor =
         ActorCells.runBy(task).filter(ref -> USERS.matcher(path(ref)).matches());
-    actor.ifPresent(
-        failed -> {
-          ActorCells.stop(failed);
-          LOG.error("{}: failed and was stopped", path(failed), error);
-        });
+    actor.ifPresent(failed -> {
+      ActorCells.stop(failed);
+      LOG.error("{}: failed and was stopped", path(failed), error);
+    });
     return actor.isPresent();
   }
 

@@ -169,9 +169,8 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
    */
   public void skipDeliveries() {
     skipsDeliveries = true;
-    started.ifPresent(
-        context ->
-            context.self().tell(new HeldMessages.Resume(/* isPoll= */ false), context.self()));
+    started.ifPresent(context ->
+        context.self().tell(new HeldMessages.Resume(/* isPoll= */ false), context.self()));
   }
 
   /** Returns the tracker of the thread that runs the actor's handlers. */

@@ -251,17 +251,16 @@ public final class ActorLifecycle {
       Optional<ServiceSpec<?>> service,
       Supplier<Behavior<M>> behavior) {
     ActorRef<ProcAgentCommand> agent = context.getSelf();
-    return Behaviors.setup(
-        child -> {
-          // The inbox opens before the actor can send.
-          messaging.openInbox(actor, messages, child.getSelf(), service);
-          Behavior<M> created = behavior.get();
-          Behavior<M> begun = Behavior.validateAsInitial(Behavior.start(created, child));
-          if (Behavior.isAlive(begun)) {
-            agent.tell(new ProcAgentCommand.ActorBegan(actor, child.getSelf()));
-          }
-          return begun;
-        });
+    return Behaviors.setup(child -> {
+      // The inbox opens before the actor can send.
+      messaging.openInbox(actor, messages, child.getSelf(), service);
+      Behavior<M> created = behavior.get();
+      Behavior<M> begun = Behavior.validateAsInitial(Behavior.start(created, child));
+      if (Behavior.isAlive(begun)) {
+        agent.tell(new ProcAgentCommand.ActorBegan(actor, child.getSelf()));
+      }
+      return begun;
+    });
   }
 
   /** Completes the start of an actor, unless it has terminated or its start has timed out. */
@@ -490,12 +489,11 @@ public final class ActorLifecycle {
 
   /** Replies to all waiting callers when the proc terminates before their actors. */
   public void abandon() {
-    children.forEach(
-        (actor, child) -> {
-          String why = text(actor.name(), "did not start: the proc has terminated");
-          child.stops().forEach(request -> replyTimeout(request.stop()));
-          child.begun().completeExceptionally(new IllegalStateException(why));
-        });
+    children.forEach((actor, child) -> {
+      String why = text(actor.name(), "did not start: the proc has terminated");
+      child.stops().forEach(request -> replyTimeout(request.stop()));
+      child.begun().completeExceptionally(new IllegalStateException(why));
+    });
   }
 
   /** Describes what an actor is doing if it has been busy for a second or longer. */

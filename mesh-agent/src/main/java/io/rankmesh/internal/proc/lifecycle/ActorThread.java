@@ -35,12 +35,11 @@ public final class ActorThread {
 
   /** The calling thread's entry in {@link #THREADS}. */
   private static final ThreadLocal<Entered> ENTERED =
-      ThreadLocal.withInitial(
-          () -> {
-            Entered entered = new Entered();
-            THREADS.put(Thread.currentThread(), new WeakReference<>(entered));
-            return entered;
-          });
+      ThreadLocal.withInitial(() -> {
+        Entered entered = new Entered();
+        THREADS.put(Thread.currentThread(), new WeakReference<>(entered));
+        return entered;
+      });
 
   private final ActorId actor;
   private final AtomicReference<Thread> inside = new AtomicReference<>();
@@ -91,14 +90,13 @@ public final class ActorThread {
    * last.
    */
   public static void forEachThread(BiConsumer<Thread, ActorThread> visitor) {
-    THREADS.forEach(
-        (thread, entry) -> {
-          Entered entered = entry.get();
-          ActorThread last = entered == null ? null : entered.last;
-          if (last != null) {
-            visitor.accept(thread, last);
-          }
-        });
+    THREADS.forEach((thread, entry) -> {
+      Entered entered = entry.get();
+      ActorThread last = entered == null ? null : entered.last;
+      if (last != null) {
+        visitor.accept(thread, last);
+      }
+    });
   }
 
   public ActorId actor() {

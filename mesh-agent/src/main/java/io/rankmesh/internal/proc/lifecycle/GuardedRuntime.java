@@ -154,14 +154,13 @@ public final class GuardedRuntime implements ActorRuntime {
     task.thread()
         .observe()
         .thread()
-        .ifPresent(
-            thread ->
-                LOG.warn(
-                    "{}: {} is still running {} s after it was interrupted{}. It will end with its"
-                        + " process; make the code respond to interrupts.",
-                    actor,
-                    task.name(),
-                    stopTimeout.toSeconds(),
-                    StackTrace.userFrame(thread.getStackTrace()).map(", at "::concat).orElse("")));
+        .ifPresent(thread ->
+            LOG.warn(
+                "{}: {} is still running {} s after it was interrupted{}. It will end with its"
+                    + " process; make the code respond to interrupts.",
+                actor,
+                task.name(),
+                stopTimeout.toSeconds(),
+                StackTrace.userFrame(thread.getStackTrace()).map(", at "::concat).orElse("")));
   }
 }

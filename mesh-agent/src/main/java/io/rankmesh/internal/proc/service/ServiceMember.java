@@ -453,13 +453,12 @@ public final class ServiceMember<M> {
 
   /** Logs how many exceptions were only counted, and lets the next ones be logged again. */
   private void summarizeFailures() {
-    lastUnlogged.ifPresent(
-        last ->
-            LOG.error(
-                "{}: has failed {} more times within a minute; the last exception follows",
-                name,
-                failuresInInterval - LOGGED_FAILURES,
-                last));
+    lastUnlogged.ifPresent(last ->
+        LOG.error(
+            "{}: has failed {} more times within a minute; the last exception follows",
+            name,
+            failuresInInterval - LOGGED_FAILURES,
+            last));
     lastUnlogged = Optional.empty();
     failuresInInterval = 0;
   }

@@ -114,14 +114,12 @@ public record JvmCommand(
     String all =
         String.join(" ", JvmOptions.in(variables), options.toString(), worldOptions.toString());
     return last(MAX_HEAP, all)
-        .map(
-            size ->
-                Double.parseDouble(size.group(1))
-                    * Math.pow(1024, " kmgt".indexOf(size.group(2).toLowerCase(Locale.ROOT))))
-        .or(
-            () ->
-                last(MAX_PERCENTAGE, all)
-                    .map(share -> Double.parseDouble(share.group(1)) / 100 * totalBytes))
+        .map(size ->
+            Double.parseDouble(size.group(1))
+                * Math.pow(1024, " kmgt".indexOf(size.group(2).toLowerCase(Locale.ROOT))))
+        .or(() ->
+            last(MAX_PERCENTAGE, all)
+                .map(share -> Double.parseDouble(share.group(1)) / 100 * totalBytes))
         .map(bytes -> Math.min(bytes.longValue(), totalBytes));
   }
 
@@ -148,9 +146,8 @@ public record JvmCommand(
     command.add(ERRORS_TO_STDERR);
     options.stream()
         .filter(option -> !otherCollector || !OF_COLLECTOR.matcher(option).find())
-        .filter(
-            option ->
-                HEAP_SIZES.stream().filter(ofVariables::contains).noneMatch(option::startsWith))
+        .filter(option ->
+            HEAP_SIZES.stream().filter(ofVariables::contains).noneMatch(option::startsWith))
         .forEach(command::add);
     command.addAll(worldOptions);
     command.add("-cp");

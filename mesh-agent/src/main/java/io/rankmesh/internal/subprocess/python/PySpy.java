@@ -57,24 +57,20 @@ record PySpy(Path program) {
     Optional<PySpy> found =
         ProcessState.ofOnly(pid)
             .filter(process -> process.state() != 'D') // reading its memory might never end
-            .flatMap(
-                process ->
-                    in(Stream.concat(
-                            ProcessState.programDirectories(pid).stream(),
-                            directories(ProcessState.variable(pid, "PATH").orElse(""))))
-                        .flatMap(file -> ifProtected(file).stream())
-                        .findFirst())
-            .or(
-                () ->
-                    in(directories(UserEnvironment.variables().getOrDefault("PATH", "")))
-                        .findFirst())
+            .flatMap(process ->
+                in(Stream.concat(
+                        ProcessState.programDirectories(pid).stream(),
+                        directories(ProcessState.variable(pid, "PATH").orElse(""))))
+                    .flatMap(file -> ifProtected(file).stream())
+                    .findFirst())
+            .or(() ->
+                in(directories(UserEnvironment.variables().getOrDefault("PATH", ""))).findFirst())
             .map(PySpy::new);
-    return found.orElseThrow(
-        () ->
-            new Unavailable(
-                "py-spy was not found; run \"pip install py-spy\" on the host, in the"
-                    + " environment of the program; if other users can modify that environment,"
-                    + " put py-spy on the PATH of the host"));
+    return found.orElseThrow(() ->
+        new Unavailable(
+            "py-spy was not found; run \"pip install py-spy\" on the host, in the"
+                + " environment of the program; if other users can modify that environment,"
+                + " put py-spy on the PATH of the host"));
   }
 
   private static Stream<String> directories(String path) {

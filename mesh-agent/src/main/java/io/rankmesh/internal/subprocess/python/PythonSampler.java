@@ -119,11 +119,10 @@ public final class PythonSampler {
 
   private void schedule(long delayMs) {
     CompletableFuture.runAsync(this::step, Background.after(Duration.ofMillis(delayMs), DUMPS))
-        .exceptionally(
-            defect -> {
-              done.completeExceptionally(defect);
-              return null;
-            });
+        .exceptionally(defect -> {
+          done.completeExceptionally(defect);
+          return null;
+        });
   }
 
   private void step() {

@@ -30,20 +30,19 @@ class OutputStoreTest {
     CompletableFuture<OutputStore> store = new CompletableFuture<>();
     OutputForwarder echo = new OutputForwarder((proc, stream, text) -> {}, Waiting.LIMIT);
     kit.spawn(
-        Behaviors.setup(
-            host -> {
-              OutputStore output = new OutputStore(host, "host", SETTINGS, echo);
-              host.getChildren().forEach(host::watch);
-              host.getChildren().forEach(host::stop);
-              return Behaviors.receive(Object.class)
-                  .onSignal(
-                      Terminated.class,
-                      server -> {
-                        store.complete(output);
-                        return Behaviors.same();
-                      })
-                  .build();
-            }));
+        Behaviors.setup(host -> {
+          OutputStore output = new OutputStore(host, "host", SETTINGS, echo);
+          host.getChildren().forEach(host::watch);
+          host.getChildren().forEach(host::stop);
+          return Behaviors.receive(Object.class)
+              .onSignal(
+                  Terminated.class,
+                  server -> {
+                    store.complete(output);
+                    return Behaviors.same();
+                  })
+              .build();
+        }));
     CompletionStage<Done> read = Waiting.get(store).whenRead();
 
     store.join().onStopped();

@@ -193,10 +193,9 @@ class PreparationsTest {
   @Test
   void anErrorFailsOnlyItsPreparation() {
     Task broken =
-        running(
-            () -> {
-              throw new NoClassDefFoundError("Codec");
-            });
+        running(() -> {
+          throw new NoClassDefFoundError("Codec");
+        });
 
     get(start(1, "next", () -> "").value());
     preparations.release(broken);

@@ -150,11 +150,10 @@ class ShardFilesTest {
     calls.remove().run();
     isDiskBroken = false;
 
-    Waiting.untilAsserted(
-        () -> {
-          files.deleteAny(Stream.of(0));
-          runCalls();
-          assertThat(disk).containsExactly(1);
-        });
+    Waiting.untilAsserted(() -> {
+      files.deleteAny(Stream.of(0));
+      runCalls();
+      assertThat(disk).containsExactly(1);
+    });
   }
 }

@@ -94,13 +94,12 @@ class InboxTest {
       AtomicLong begun = new AtomicLong();
       CountDownLatch started = new CountDownLatch(1);
       Thread actor =
-          new Thread(
-              () -> {
-                started.countDown();
-                while (raced.begin(1)) {
-                  begun.incrementAndGet();
-                }
-              });
+          new Thread(() -> {
+            started.countDown();
+            while (raced.begin(1)) {
+              begun.incrementAndGet();
+            }
+          });
       actor.start();
       started.await();
       inboxes.seal();

@@ -148,18 +148,17 @@ final class ReceivingNode implements Directory {
   void forgetIdle() {
     links
         .entrySet()
-        .removeIf(
-            entry -> {
-              Link link = entry.getValue();
-              boolean idle =
-                  !link.receiver.isBusy() && machine.now() - link.usedAt > 2 * limits.echoTtl();
-              if (idle) {
-                ledger.step(() -> uid + " forgets " + entry.getKey());
-                ledger.count("forgotten", 1);
-                count(link.receiver);
-              }
-              return idle;
-            });
+        .removeIf(entry -> {
+          Link link = entry.getValue();
+          boolean idle =
+              !link.receiver.isBusy() && machine.now() - link.usedAt > 2 * limits.echoTtl();
+          if (idle) {
+            ledger.step(() -> uid + " forgets " + entry.getKey());
+            ledger.count("forgotten", 1);
+            count(link.receiver);
+          }
+          return idle;
+        });
   }
 
   /** Sends the final acks, and ends when they are confirmed or after a while. */
@@ -169,12 +168,11 @@ final class ReceivingNode implements Directory {
         () -> {
           ledger.step(() -> uid + " exits");
           isExiting = true;
-          links.forEach(
-              (sender, link) -> {
-                link.receiver.exit(EXIT, machine.now());
-                poll(sender, link);
-                tickLater(sender, link);
-              });
+          links.forEach((sender, link) -> {
+            link.receiver.exit(EXIT, machine.now());
+            poll(sender, link);
+            tickLater(sender, link);
+          });
           machine.in(limits.linger(), Kind.TIMER, this::end);
           endIfConfirmed();
         });

@@ -46,10 +46,9 @@ class ActorErrorsTest {
   void anErrorAtTheStartEndsTheChildOnly() {
     TestProbe<String> heard = kit.createTestProbe(String.class);
     Behavior<String> failing =
-        Behaviors.setup(
-            context -> {
-              throw new StackOverflowError();
-            });
+        Behaviors.setup(context -> {
+          throw new StackOverflowError();
+        });
 
     LoggingTestKit.error("/user/failing: failed and was stopped")
         .expect(kit.system(), () -> kit.spawn(failing, "failing", ELASTIC));
@@ -59,13 +58,12 @@ class ActorErrorsTest {
   }
 
   private static Behavior<String> worker(ActorRef<String> heard) {
-    return Behaviors.receiveMessage(
-        message -> {
-          if (message.equals("fail")) {
-            throw new NoClassDefFoundError("gone/Away");
-          }
-          heard.tell(message);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      if (message.equals("fail")) {
+        throw new NoClassDefFoundError("gone/Away");
+      }
+      heard.tell(message);
+      return Behaviors.same();
+    });
   }
 }

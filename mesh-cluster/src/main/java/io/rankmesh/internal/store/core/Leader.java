@@ -207,10 +207,8 @@ public final class Leader {
     return all.stream()
         .filter(reply -> reply.mesh().map(List::of).orElse(meshes).equals(meshes))
         .filter(reply -> reply.size() == acceptor.size())
-        .filter(
-            reply ->
-                !acceptor.hasVoters()
-                    || all.stream().noneMatch(other -> Refusals.isCopy(reply, other)))
+        .filter(reply ->
+            !acceptor.hasVoters() || all.stream().noneMatch(other -> Refusals.isCopy(reply, other)))
         .toList();
   }
 

@@ -69,10 +69,9 @@ final class Refusals {
   static String mismatch(List<Status> nodes) {
     List<String> stores =
         nodes.stream()
-            .map(
-                node ->
-                    "%s has %s with --nodes %d"
-                        .formatted(node.from(), node.mesh().orElse("an empty store"), node.size()))
+            .map(node ->
+                "%s has %s with --nodes %d"
+                    .formatted(node.from(), node.mesh().orElse("an empty store"), node.size()))
             .toList();
     boolean haveOneSize = nodes.stream().map(Status::size).distinct().count() == 1;
     return "the nodes disagree about their mesh: %s. %s"

@@ -85,9 +85,8 @@ record Manifest(long number, Shape shape, String ranks, List<Entry> entries) {
   String text() {
     StringBuilder text = new StringBuilder();
     text.append(FORMAT + "\n" + number + " " + encode(ranks) + "\n" + shape + "\n");
-    entries.forEach(
-        file ->
-            text.append(file.size() + " " + file.checksum() + " " + encode(file.name()) + "\n"));
+    entries.forEach(file ->
+        text.append(file.size() + " " + file.checksum() + " " + encode(file.name()) + "\n"));
     return text + Long.toString(checksum(text.toString().getBytes(UTF_8))) + "\n";
   }
 

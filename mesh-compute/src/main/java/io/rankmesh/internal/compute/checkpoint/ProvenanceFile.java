@@ -99,9 +99,8 @@ final class ProvenanceFile {
         throw claim.unusable(e);
       }
     }
-    change.ifPresent(
-        it ->
-            LOG.warn("continuing the work in {} of a program that {}", location.path(), it.how()));
+    change.ifPresent(it ->
+        LOG.warn("continuing the work in {} of a program that {}", location.path(), it.how()));
   }
 
   private Optional<Change> change() {
@@ -162,11 +161,8 @@ final class ProvenanceFile {
     List<String> changes =
         all.stream()
             .filter(input -> !input.startsWith(VALUE))
-            .flatMap(
-                input ->
-                    input.equals(ALL_VALUES) && !values.isEmpty()
-                        ? values.stream()
-                        : Stream.of(input))
+            .flatMap(input ->
+                input.equals(ALL_VALUES) && !values.isEmpty() ? values.stream() : Stream.of(input))
             .toList();
     int more = changes.size() - MAX_NAMED_CHANGES;
     return more <= 0

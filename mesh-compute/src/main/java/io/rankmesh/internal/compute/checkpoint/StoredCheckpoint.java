@@ -44,9 +44,8 @@ sealed class StoredCheckpoint implements Checkpoint permits PinnedCheckpoint {
     try {
       this.manifest =
           Manifest.parse(Files.readString(file, ISO_8859_1), number)
-              .orElseThrow(
-                  () ->
-                      damaged(file + " has the wrong checksum, or is that of another checkpoint"));
+              .orElseThrow(() ->
+                  damaged(file + " has the wrong checksum, or is that of another checkpoint"));
     } catch (IOException e) {
       throw unreadable(file, e);
     }

@@ -125,13 +125,9 @@ final class ClassDigests {
     return ShellClasses.isLoaderOfShell(loader)
         && entries
             .entrySet()
-            .removeIf(
-                known ->
-                    ShellClasses.isOfShell(known.getKey())
-                        && known
-                            .getValue()
-                            .filter(old -> !isCurrent(known.getKey(), old))
-                            .isPresent());
+            .removeIf(known ->
+                ShellClasses.isOfShell(known.getKey())
+                    && known.getValue().filter(old -> !isCurrent(known.getKey(), old)).isPresent());
   }
 
   private boolean isCurrent(String name, Entry entry) {

@@ -373,9 +373,8 @@ public final class CodeServer implements Extension {
       case CLASS -> loaderOf(fetch.source()).map(loader -> ClassFiles.read(loader, fetch.name()));
       case DIGESTS, ALL_DIGESTS ->
           loaderOf(fetch.source())
-              .map(
-                  loader ->
-                      fingerprint(loader, fetch.name(), fetch.kind() == Fetch.Kind.ALL_DIGESTS))
+              .map(loader ->
+                  fingerprint(loader, fetch.name(), fetch.kind() == Fetch.Kind.ALL_DIGESTS))
               .map(codec::serialize);
       case INITIALIZER -> Optional.ofNullable(initializers.get(fetch.name())).flatMap(this::offer);
     };
@@ -406,11 +405,8 @@ public final class CodeServer implements Extension {
     Map<String, Long> jars = new HashMap<>();
     digests.keySet().stream()
         .filter(isFollowed.negate())
-        .forEach(
-            used ->
-                classes
-                    .jarOf(used)
-                    .ifPresent(jar -> jars.put(used, ClassPathDigests.checksum(jar))));
+        .forEach(used ->
+            classes.jarOf(used).ifPresent(jar -> jars.put(used, ClassPathDigests.checksum(jar))));
     return new Fingerprint(digests, jars);
   }
 

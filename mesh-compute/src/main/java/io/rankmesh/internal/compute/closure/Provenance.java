@@ -118,9 +118,8 @@ final class Provenance {
           id ->
               initializers
                   .apply(key)
-                  .map(
-                      initializer ->
-                          new Object[] {contents(initializer.bytes()), initializer.shellCode()})
+                  .map(initializer ->
+                      new Object[] {contents(initializer.bytes()), initializer.shellCode()})
                   .orElse(new Object[] {id}));
     } else if (value instanceof SerializedLambda lambda) {
       String owner = lambda.getImplClass().replace('/', '.');

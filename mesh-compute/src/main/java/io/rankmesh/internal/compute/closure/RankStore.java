@@ -80,12 +80,11 @@ final class RankStore {
   }
 
   void discard(Collection<String> ids) {
-    closeIfUnused(
-        () ->
-            ids.stream()
-                .map(slots::remove)
-                .filter(Objects::nonNull)
-                .forEach(slot -> slot.isDiscarded = true));
+    closeIfUnused(() ->
+        ids.stream()
+            .map(slots::remove)
+            .filter(Objects::nonNull)
+            .forEach(slot -> slot.isDiscarded = true));
   }
 
   /**

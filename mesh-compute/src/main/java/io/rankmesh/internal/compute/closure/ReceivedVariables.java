@@ -50,14 +50,13 @@ public final class ReceivedVariables {
    */
   Map<Field, Object> assign() {
     Map<Field, Object> replaced = new HashMap<>();
-    forEach(
-        (variable, calls) -> {
-          if (calls.getInt(null) > 0) {
-            replaced.put(variable, variable.get(null));
-          }
-          variable.set(null, values.get(variable));
-          calls.setInt(null, calls.getInt(null) + 1);
-        });
+    forEach((variable, calls) -> {
+      if (calls.getInt(null) > 0) {
+        replaced.put(variable, variable.get(null));
+      }
+      variable.set(null, values.get(variable));
+      calls.setInt(null, calls.getInt(null) + 1);
+    });
     return replaced;
   }
 
@@ -66,13 +65,12 @@ public final class ReceivedVariables {
    * values in {@code earlier}.
    */
   void release(Map<Field, Object> earlier) {
-    forEach(
-        (variable, calls) -> {
-          if (earlier.containsKey(variable)) {
-            variable.set(null, earlier.get(variable));
-          }
-          calls.setInt(null, calls.getInt(null) - 1);
-        });
+    forEach((variable, calls) -> {
+      if (earlier.containsKey(variable)) {
+        variable.set(null, earlier.get(variable));
+      }
+      calls.setInt(null, calls.getInt(null) - 1);
+    });
   }
 
   private interface Update {

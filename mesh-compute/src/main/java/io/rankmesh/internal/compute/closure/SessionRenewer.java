@@ -96,13 +96,12 @@ public final class SessionRenewer {
         // A rank skips an expired request, but a late renewal is of use while the session lasts.
         .withTimeout(Timeouts.limited(interval.multipliedBy(6)))
         .gather()
-        .thenAccept(
-            gathered -> {
-              if (gathered.replies().get(0) instanceof Reply.Failure<?> failure
-                  && failure.cause() instanceof FailureCause.WorldTerminated) {
-                used.values().remove(ranks);
-              }
-            });
+        .thenAccept(gathered -> {
+          if (gathered.replies().get(0) instanceof Reply.Failure<?> failure
+              && failure.cause() instanceof FailureCause.WorldTerminated) {
+            used.values().remove(ranks);
+          }
+        });
   }
 
   /** Runs an action when a driver shuts down, after the application's own work and requests. */

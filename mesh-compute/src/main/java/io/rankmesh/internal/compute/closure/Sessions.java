@@ -64,12 +64,11 @@ public final class Sessions {
   Sessions(LocalProc proc) {
     this.proc = proc.id();
     this.actor = proc.spawn(NAME, Command.class, Timers.withTimers(this::behavior));
-    actor.whenComplete(
-        (spawned, isStopping) -> {
-          if (isStopping != null) {
-            stopped.complete(Done.getInstance());
-          }
-        });
+    actor.whenComplete((spawned, isStopping) -> {
+      if (isStopping != null) {
+        stopped.complete(Done.getInstance());
+      }
+    });
     stopped.thenRun(() -> sessions.keySet().forEach(this::end));
   }
 

@@ -159,9 +159,8 @@ final class ShellVariables {
   /** Returns the name and digest of each variable that {@link #write} has serialized. */
   Set<Value> values(GraphCodec codec) {
     Set<Value> values = new HashSet<>();
-    written.forEach(
-        (name, value) ->
-            values.add(new Value(name, Digests.of(codec.serialize(Optional.ofNullable(value))))));
+    written.forEach((name, value) ->
+        values.add(new Value(name, Digests.of(codec.serialize(Optional.ofNullable(value))))));
     return values;
   }
 

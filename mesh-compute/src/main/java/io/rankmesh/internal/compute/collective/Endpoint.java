@@ -190,11 +190,10 @@ public final class Endpoint {
    * group, including this one.
    */
   long enter(Call call) {
-    return locked(
-        () -> {
-          throwIfFailed(call);
-          return entered.merge(call.group().id(), 1L, Long::sum);
-        });
+    return locked(() -> {
+      throwIfFailed(call);
+      return entered.merge(call.group().id(), 1L, Long::sum);
+    });
   }
 
   /**
@@ -231,11 +230,10 @@ public final class Endpoint {
 
   private void onOutcome(long cost, Optional<Peers.Loss> loss) {
     loss.map(Peers.Loss::fault).ifPresent(this::fail);
-    update(
-        () -> {
-          backlogBytes -= cost;
-          drained.signalAll();
-        });
+    update(() -> {
+      backlogBytes -= cost;
+      drained.signalAll();
+    });
   }
 
   /**
@@ -243,11 +241,10 @@ public final class Endpoint {
    */
   Content receive(Call call, int index) {
     Stream stream = new Stream(call.group().rank(index), call.group().id(), call.tag());
-    return locked(
-        () -> {
-          await(call, new int[] {stream.source()}, true, () -> matching.mailbox().has(stream));
-          return matching.take(stream);
-        });
+    return locked(() -> {
+      await(call, new int[] {stream.source()}, true, () -> matching.mailbox().has(stream));
+      return matching.take(stream);
+    });
   }
 
   /**
@@ -271,12 +268,11 @@ public final class Endpoint {
     Group group = call.group();
     int[] sources = group.size() == 1 ? new int[] {0} : group.others();
     Supplier<Optional<Stream>> oldest = () -> matching.mailbox().oldest(group.id(), call.tag());
-    return locked(
-        () -> {
-          int[] ranks = IntStream.of(sources).map(group::rank).toArray();
-          await(call, ranks, true, () -> oldest.get().isPresent());
-          return matching.take(oldest.get().orElseThrow());
-        });
+    return locked(() -> {
+      int[] ranks = IntStream.of(sources).map(group::rank).toArray();
+      await(call, ranks, true, () -> oldest.get().isPresent());
+      return matching.take(oldest.get().orElseThrow());
+    });
   }
 
   private void await(Call call, int[] ranks, boolean isReceive, BooleanSupplier isOver) {
@@ -375,9 +371,8 @@ public final class Endpoint {
 
   /** Returns the ranks that a blocked send or receive waits for. */
   public RankSet awaitedRanks() {
-    return locked(
-        () ->
-            RankSet.of(matching.waits().stream().flatMapToInt(wait -> IntStream.of(wait.peers()))));
+    return locked(() ->
+        RankSet.of(matching.waits().stream().flatMapToInt(wait -> IntStream.of(wait.peers()))));
   }
 
   /** Tells the peers that this rank will send and receive nothing more. */
@@ -395,11 +390,10 @@ public final class Endpoint {
   }
 
   private void onClosed() {
-    change(
-        () -> {
-          warnAboutUnreceived();
-          matching.failAlone(Fault.of(self, "was stopped"));
-        });
+    change(() -> {
+      warnAboutUnreceived();
+      matching.failAlone(Fault.of(self, "was stopped"));
+    });
     closed.complete(Done.getInstance());
   }
 
@@ -410,14 +404,13 @@ public final class Endpoint {
             .collect(
                 Collectors.groupingBy(
                     Stream::tag, Collectors.mapping(Stream::source, Collectors.toList())));
-    sourcesByTag.forEach(
-        (tag, sources) ->
-            LOG.warn(
-                "{} has not received all messages with tag {} from {}[{}]; each send needs a receive",
-                self,
-                tag,
-                self.world(),
-                RankSet.of(sources)));
+    sourcesByTag.forEach((tag, sources) ->
+        LOG.warn(
+            "{} has not received all messages with tag {} from {}[{}]; each send needs a receive",
+            self,
+            tag,
+            self.world(),
+            RankSet.of(sources)));
   }
 
   /** Handles an incoming packet, on the thread of a connection or of a sender on this node. */
@@ -426,11 +419,10 @@ public final class Endpoint {
     if (content.stream().tag() == Packet.SIGNAL) {
       executor.execute(() -> onSignal(content));
     } else {
-      update(
-          () -> {
-            matching.onArrived(content);
-            changed.signalAll();
-          });
+      update(() -> {
+        matching.onArrived(content);
+        changed.signalAll();
+      });
     }
   }
 
@@ -455,18 +447,17 @@ public final class Endpoint {
   }
 
   private PeerProgress progress() {
-    return locked(
-        () -> {
-          Map<String, Long> counts = new HashMap<>();
-          entered.forEach((group, count) -> counts.put(name + group, count));
-          return new PeerProgress(
-              counts,
-              matching.waits().stream()
-                  .filter(wait -> wait.peers().length == 1)
-                  .map(this::describe)
-                  .toList(),
-              waited());
-        });
+    return locked(() -> {
+      Map<String, Long> counts = new HashMap<>();
+      entered.forEach((group, count) -> counts.put(name + group, count));
+      return new PeerProgress(
+          counts,
+          matching.waits().stream()
+              .filter(wait -> wait.peers().length == 1)
+              .map(this::describe)
+              .toList(),
+          waited());
+    });
   }
 
   /**
@@ -501,11 +492,10 @@ public final class Endpoint {
 
   /** Changes the state under the lock, and wakes all blocked calls. */
   private void change(Runnable change) {
-    update(
-        () -> {
-          change.run();
-          wakeAll();
-        });
+    update(() -> {
+      change.run();
+      wakeAll();
+    });
   }
 
   private void update(Runnable update) {

@@ -25,11 +25,10 @@ record Operand(Primitive type, Object array, Object data) {
             .map(type -> new Operand(type, data, data))
             .or(() -> Primitive.ofBox(data).map(type -> scalar(type, data)))
             .or(() -> matrix(data))
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "%s needs a primitive array, a matrix, a number or a boolean, not a %s; pass a BinaryOperator for other values"
-                            .formatted(op, data.getClass().getTypeName())));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "%s needs a primitive array, a matrix, a number or a boolean, not a %s; pass a BinaryOperator for other values"
+                        .formatted(op, data.getClass().getTypeName())));
     if (!operand.type.supports(op)) {
       throw new IllegalArgumentException(op + " does not apply to the type " + operand.type);
     }

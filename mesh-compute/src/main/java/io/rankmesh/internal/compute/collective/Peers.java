@@ -269,15 +269,14 @@ final class Peers implements Connections.Receiver {
 
         connections
             .send(to.address(), to.id(), id, packet.bytes(), packet.elements())
-            .whenComplete(
-                (response, failure) -> {
-                  if (failure == null) {
-                    ArrayPool.release(Primitive.BYTE, packet.bytes());
-                    outcome.accept(Optional.empty());
-                  } else {
-                    onFailure.accept((TransferException) failure);
-                  }
-                });
+            .whenComplete((response, failure) -> {
+              if (failure == null) {
+                ArrayPool.release(Primitive.BYTE, packet.bytes());
+                outcome.accept(Optional.empty());
+              } else {
+                onFailure.accept((TransferException) failure);
+              }
+            });
       } else if (sibling.accept(id, packet)) {
         outcome.accept(Optional.empty());
       } else {
@@ -295,28 +294,24 @@ final class Peers implements Connections.Receiver {
       // If the peer has sent packets but has no open endpoint now, it was restarted.
       boolean hasSent = peerId.get() != 0;
       find()
-          .whenComplete(
-              (state, failure) -> {
-                boolean isOverdue =
-                    AwakeClock.since(sinceNanos).compareTo(connections.timeout()) > 0;
-                if (closed.isDone()) {
-                  settle(stopped());
-                } else if (state instanceof EndpointState.Open open) {
-                  settle(new Location(open.address(), open.endpoint()));
-                } else if (state instanceof EndpointState.Gone || (state != null && hasSent)) {
-                  settle(gone(state));
-                } else if (state instanceof EndpointState.NotSpawned && isOverdue) {
-                  settle(
-                      lost(
-                          spawn.meshName() + " was not spawned within mesh.link.delivery-timeout"));
-                } else if (failure != null && givesUpLookup(failure, wasReturned, isOverdue)) {
-                  settle(returned(failure));
-                } else {
-                  Duration next = Collections.min(List.of(retry.multipliedBy(2), LONGEST_RETRY));
-                  Background.after(retry, MeshProps.executor(system))
-                      .execute(() -> lookUp(next, sinceNanos, wasReturned || failure != null));
-                }
-              });
+          .whenComplete((state, failure) -> {
+            boolean isOverdue = AwakeClock.since(sinceNanos).compareTo(connections.timeout()) > 0;
+            if (closed.isDone()) {
+              settle(stopped());
+            } else if (state instanceof EndpointState.Open open) {
+              settle(new Location(open.address(), open.endpoint()));
+            } else if (state instanceof EndpointState.Gone || (state != null && hasSent)) {
+              settle(gone(state));
+            } else if (state instanceof EndpointState.NotSpawned && isOverdue) {
+              settle(lost(spawn.meshName() + " was not spawned within mesh.link.delivery-timeout"));
+            } else if (failure != null && givesUpLookup(failure, wasReturned, isOverdue)) {
+              settle(returned(failure));
+            } else {
+              Duration next = Collections.min(List.of(retry.multipliedBy(2), LONGEST_RETRY));
+              Background.after(retry, MeshProps.executor(system))
+                  .execute(() -> lookUp(next, sinceNanos, wasReturned || failure != null));
+            }
+          });
     }
 
     /**

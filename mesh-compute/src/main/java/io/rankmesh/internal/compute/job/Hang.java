@@ -65,10 +65,9 @@ record Hang(int firstRank, RankSet culprits, String summary, String stacks) {
         .map(Status::frames)
         .distinct()
         .limit(MAX_STACKS)
-        .map(
-            frames ->
-                name(world, ranks(statuses, it -> it.isRunning() && it.frames().equals(frames)))
-                    + frames.stream().collect(Collectors.joining("\n    ", ":\n    ", "")))
+        .map(frames ->
+            name(world, ranks(statuses, it -> it.isRunning() && it.frames().equals(frames)))
+                + frames.stream().collect(Collectors.joining("\n    ", ":\n    ", "")))
         .collect(Collectors.joining("\n"));
   }
 

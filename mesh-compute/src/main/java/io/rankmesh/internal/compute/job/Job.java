@@ -149,11 +149,9 @@ public final class Job {
       WorldSlice ranks, JobMember.Spec spec, Optional<Duration> checkpointTimeout) {
     CompletableFuture<List<byte[]>> result = new CompletableFuture<>();
     Behavior<Command> job =
-        Behaviors.setup(
-            context ->
-                Timers.withTimers(
-                    timers ->
-                        new Job(context, timers, ranks, spec, checkpointTimeout, result).start()));
+        Behaviors.setup(context ->
+            Timers.withTimers(timers ->
+                new Job(context, timers, ranks, spec, checkpointTimeout, result).start()));
     try {
       ranks.system().systemActorOf(job, "mesh-job-" + UUID.randomUUID(), MeshProps.DEFAULT);
     } catch (IllegalStateException terminating) {
@@ -206,12 +204,11 @@ public final class Job {
 
   /** Fails the job if {@code step} fails, as it does when the ActorSystem terminates. */
   private void require(CompletableFuture<?> step) {
-    step.whenComplete(
-        (value, failure) -> {
-          if (failure != null) {
-            self.tell(new CannotContinue(Throwables.message(failure)));
-          }
-        });
+    step.whenComplete((value, failure) -> {
+      if (failure != null) {
+        self.tell(new CannotContinue(Throwables.message(failure)));
+      }
+    });
   }
 
   private Behavior<Command> launch() {
@@ -316,13 +313,12 @@ public final class Job {
   private void awaitCheckpoint() {
     int attempt = state.attempt();
     Optional<Long> known = state.checkpoint();
-    members.ifPresent(
-        all ->
-            all
-                .at(0)
-                .ask(AtCheckpoint.class, replyTo -> new JobMember.AwaitCheckpoint(known, replyTo))
-                .withTimeout(world.settings().pollTimeout())
-                .stream((index, reply) -> self.tell(new Checkpointed(attempt, reply))));
+    members.ifPresent(all ->
+        all
+            .at(0)
+            .ask(AtCheckpoint.class, replyTo -> new JobMember.AwaitCheckpoint(known, replyTo))
+            .withTimeout(world.settings().pollTimeout())
+            .stream((index, reply) -> self.tell(new Checkpointed(attempt, reply))));
   }
 
   private Behavior<Command> onCheckpointed(Checkpointed reported) {
@@ -345,11 +341,10 @@ public final class Job {
   }
 
   private void restartTimer() {
-    checkpointTimer.ifPresent(
-        timer -> {
-          timer.restart(AwakeClock.instant());
-          schedule(timer);
-        });
+    checkpointTimer.ifPresent(timer -> {
+      timer.restart(AwakeClock.instant());
+      schedule(timer);
+    });
   }
 
   private void schedule(CheckpointTimer timer) {
@@ -432,14 +427,12 @@ public final class Job {
   private void abort() {
     int attempt = state.attempt();
     Fault cause = state.cause().orElseThrow();
-    members.ifPresent(
-        all ->
-            require(
-                all
-                    .ask(Aborted.class, replyTo -> new JobMember.Abort(cause, replyTo))
-                    .withTimeout(ASK_TIMEOUT)
-                    .stream(
-                        (index, reply) -> self.tell(new AbortAnswered(attempt, index, reply)))));
+    members.ifPresent(all ->
+        require(
+            all
+                .ask(Aborted.class, replyTo -> new JobMember.Abort(cause, replyTo))
+                .withTimeout(ASK_TIMEOUT)
+                .stream((index, reply) -> self.tell(new AbortAnswered(attempt, index, reply)))));
     timers.startSingleTimer(new DiagnosisTimedOut(attempt), DIAGNOSIS_TIMEOUT);
   }
 

@@ -81,11 +81,10 @@ final class JobContext extends GroupCommunicator implements RankContext, RankSco
   }
 
   private Checkpointer checkpoints() {
-    return checkpoints.orElseThrow(
-        () ->
-            new IllegalStateException(
-                proc()
-                    + ": the job has no checkpoint directory; use"
-                    + " Compute.on(world).withCheckpoints(directory)"));
+    return checkpoints.orElseThrow(() ->
+        new IllegalStateException(
+            proc()
+                + ": the job has no checkpoint directory; use"
+                + " Compute.on(world).withCheckpoints(directory)"));
   }
 }

@@ -95,12 +95,11 @@ final class JobLaunch {
   void cancel() {
     isCancelled = true;
     running.cancel(false);
-    result.thenAccept(
-        late -> {
-          if (late instanceof Ready ready) {
-            ready.members().stop();
-          }
-        });
+    result.thenAccept(late -> {
+      if (late instanceof Ready ready) {
+        ready.members().stop();
+      }
+    });
   }
 
   private Stream<CachedRank> ownRanks(CachedWorld copy) {
@@ -111,9 +110,8 @@ final class JobLaunch {
     String name = "job-" + UUID.randomUUID().toString().substring(0, 8);
     return ranks
         .spawn(name, JobMember.TYPE, params, OWNERSHIP)
-        .handle(
-            (members, failure) ->
-                failure == null ? prepare(members) : completedFuture(unspawned(failure)))
+        .handle((members, failure) ->
+            failure == null ? prepare(members) : completedFuture(unspawned(failure)))
         .thenCompose(next -> next);
   }
 
@@ -137,12 +135,11 @@ final class JobLaunch {
         .withTimeout(Timeouts.limited(FailedStarts.patience(ranks)))
         .gather()
         .thenCompose(answers -> judge(members, copy, answers))
-        .whenComplete(
-            (ready, failure) -> {
-              if (failure != null || !(ready instanceof Ready)) {
-                members.stop();
-              }
-            });
+        .whenComplete((ready, failure) -> {
+          if (failure != null || !(ready instanceof Ready)) {
+            members.stop();
+          }
+        });
   }
 
   private CompletableFuture<Result> judge(

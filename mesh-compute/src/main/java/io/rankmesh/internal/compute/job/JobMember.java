@@ -203,13 +203,12 @@ public final class JobMember {
         return CompletableFuture.completedFuture(this);
       }
       return LargeValues.fetch(system, offered.result())
-          .handle(
-              (result, failure) ->
-                  failure == null
-                      ? new Returned(result)
-                      : new Failed(
-                          Fault.untransferred(
-                              rank, "could not return its result", (TransferException) failure)));
+          .handle((result, failure) ->
+              failure == null
+                  ? new Returned(result)
+                  : new Failed(
+                      Fault.untransferred(
+                          rank, "could not return its result", (TransferException) failure)));
     }
   }
 
@@ -249,9 +248,8 @@ public final class JobMember {
   }
 
   private static Behavior<Command> create(SpawnContext spawn, Params params) {
-    return Behaviors.setup(
-        context ->
-            Timers.withTimers(timers -> new JobMember(context, timers, spawn, params).behavior()));
+    return Behaviors.setup(context ->
+        Timers.withTimers(timers -> new JobMember(context, timers, spawn, params).behavior()));
   }
 
   private Behavior<Command> behavior() {

@@ -35,12 +35,11 @@ final class ItemReader {
           tasks.add(Optional.empty());
         };
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
-    Threads.startWhenPossible(
-        () -> {
-          Thread thread = Threads.daemon("mesh-map-input", readAll);
-          thread.setContextClassLoader(loader);
-          thread.start();
-        });
+    Threads.startWhenPossible(() -> {
+      Thread thread = Threads.daemon("mesh-map-input", readAll);
+      thread.setContextClassLoader(loader);
+      thread.start();
+    });
   }
 
   private void put(Task task) {

@@ -98,10 +98,9 @@ final class Outages {
     return RunningRanks.obstacle(world.summary(), new Ranks(List.of(rank)), loss.stream())
         .map(why -> lost + "world " + world.id() + ": " + why)
         .or(() -> world.end().map(end -> "world " + world.id() + " " + end.how()))
-        .or(
-            () ->
-                Optional.ofNullable(down.get(proc))
-                    .filter(FailedStarts::isHopeless)
-                    .map(FailedStarts::cause));
+        .or(() ->
+            Optional.ofNullable(down.get(proc))
+                .filter(FailedStarts::isHopeless)
+                .map(FailedStarts::cause));
   }
 }

@@ -198,11 +198,10 @@ final class TaskFarm extends GraphStage<FlowShape<Task, Task>> {
      * unless the {@code Compute.map} call has ended.
      */
     private <T> void then(CompletionStage<T> future, BiConsumer<T, Optional<Throwable>> next) {
-      future.whenComplete(
-          (value, failure) -> {
-            Throwable cause = Throwables.unwrap(failure);
-            onStage.invoke(() -> next.accept(value, Optional.ofNullable(cause)));
-          });
+      future.whenComplete((value, failure) -> {
+        Throwable cause = Throwables.unwrap(failure);
+        onStage.invoke(() -> next.accept(value, Optional.ofNullable(cause)));
+      });
     }
 
     private void continueWith(Runnable step) {

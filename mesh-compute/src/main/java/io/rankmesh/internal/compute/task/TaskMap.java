@@ -163,11 +163,10 @@ public record TaskMap<T, R>(
               stored.isPresent() ? Digests.ofValue(item, bytes, map.function.codec()) : 0);
       stored
           .flatMap(results -> results.find(index, task.digest))
-          .ifPresent(
-              result -> {
-                task.finishOnDisk(result);
-                task.isStored = true;
-              });
+          .ifPresent(result -> {
+            task.finishOnDisk(result);
+            task.isStored = true;
+          });
       return task;
     }
 
@@ -187,11 +186,10 @@ public record TaskMap<T, R>(
           .addAttributes(Attributes.inputBuffer(16, 16))
           .map(Task::load)
           .via(chunks())
-          .watchTermination(
-              (unused, terminated) -> {
-                Futures.always(Background.fromAkka(terminated), this::close);
-                return unused;
-              })
+          .watchTermination((unused, terminated) -> {
+            Futures.always(Background.fromAkka(terminated), this::close);
+            return unused;
+          })
           .addAttributes(BLOCKING)
           .async();
     }

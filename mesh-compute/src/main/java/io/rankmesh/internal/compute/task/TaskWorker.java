@@ -110,9 +110,8 @@ public final class TaskWorker {
   }
 
   private static Behavior<Command> create(SpawnContext spawn, Params params) {
-    return Behaviors.setup(
-        context ->
-            Timers.withTimers(timers -> new TaskWorker(context, timers, spawn, params).behavior()));
+    return Behaviors.setup(context ->
+        Timers.withTimers(timers -> new TaskWorker(context, timers, spawn, params).behavior()));
   }
 
   private Behavior<Command> behavior() {

@@ -85,18 +85,17 @@ public final class LargeValues {
       Connections node, String address, long id, int tries, CompletableFuture<byte[]> value) {
     long sinceNanos = AwakeClock.nanos();
     node.send(address, id, 0, Connections.NO_BYTES)
-        .whenComplete(
-            (bytes, failure) -> {
-              if (failure == null) {
-                value.complete(bytes);
-              } else if (tries > 1
-                  && ((TransferException) failure).kind() == TransferException.Kind.DISCONNECTED
-                  && AwakeClock.since(sinceNanos).compareTo(node.timeout()) < 0) {
-                fetch(node, address, id, tries - 1, value);
-              } else {
-                value.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((bytes, failure) -> {
+          if (failure == null) {
+            value.complete(bytes);
+          } else if (tries > 1
+              && ((TransferException) failure).kind() == TransferException.Kind.DISCONNECTED
+              && AwakeClock.since(sinceNanos).compareTo(node.timeout()) < 0) {
+            fetch(node, address, id, tries - 1, value);
+          } else {
+            value.completeExceptionally(failure);
+          }
+        });
   }
 
   /** Waits for the result of {@link #fetch}, and throws its {@link TransferException}. */

@@ -191,18 +191,17 @@ class CheckpointDirectoryTest {
       Phaser start = new Phaser(claims.size());
       Stream<CompletableFuture<?>> takes =
           claims.stream()
-              .map(
-                  claim ->
-                      CompletableFuture.runAsync(
-                          () -> {
-                            start.arriveAndAwaitAdvance();
-                            try {
-                              claim.take(() -> {});
-                            } catch (CheckpointException e) {
-                              assertThat(e).hasMessageContaining("has taken it over");
-                            }
-                          },
-                          task -> new Thread(task).start()));
+              .map(claim ->
+                  CompletableFuture.runAsync(
+                      () -> {
+                        start.arriveAndAwaitAdvance();
+                        try {
+                          claim.take(() -> {});
+                        } catch (CheckpointException e) {
+                          assertThat(e).hasMessageContaining("has taken it over");
+                        }
+                      },
+                      task -> new Thread(task).start()));
 
       get(CompletableFuture.allOf(takes.toArray(CompletableFuture<?>[]::new)));
 
@@ -231,14 +230,12 @@ class CheckpointDirectoryTest {
       StagingArea earlier = claim;
       CompletableFuture<Void> isWriting = new CompletableFuture<>();
       CompletableFuture<Void> writer =
-          CompletableFuture.runAsync(
-              () ->
-                  LongStream.iterate(last().number() + 1, number -> number + 1)
-                      .forEach(
-                          number -> {
-                            commit(earlier, number);
-                            isWriting.complete(null);
-                          }));
+          CompletableFuture.runAsync(() ->
+              LongStream.iterate(last().number() + 1, number -> number + 1)
+                  .forEach(number -> {
+                    commit(earlier, number);
+                    isWriting.complete(null);
+                  }));
       get(CompletableFuture.anyOf(isWriting, writer));
 
       claim = claim(directory);
@@ -404,9 +401,8 @@ class CheckpointDirectoryTest {
 
     assertThatThrownBy(() -> staging.merge(3, both))
         .hasMessageContainingAll("files/model", "0 and 1");
-    assertThatThrownBy(
-            () ->
-                staging.save(3, 2, draft -> Files.createSymbolicLink(draft.resolve("link"), root)))
+    assertThatThrownBy(() ->
+            staging.save(3, 2, draft -> Files.createSymbolicLink(draft.resolve("link"), root)))
         .hasMessageContaining("is a symbolic link");
   }
 
@@ -487,14 +483,13 @@ class CheckpointDirectoryTest {
   @DisplayName("CO-15: a reader whose checkpoint is deleted before it is open gets a newer one")
   void opensANewerCheckpoint() {
     Optional<StoredCheckpoint> opened =
-        directory.openLast(
-            number -> {
-              if (number == 2) {
-                commit(staging, 3);
-                commit(staging, 4);
-              }
-              return new StoredCheckpoint(directory.path(number), number, CODEC);
-            });
+        directory.openLast(number -> {
+          if (number == 2) {
+            commit(staging, 3);
+            commit(staging, 4);
+          }
+          return new StoredCheckpoint(directory.path(number), number, CODEC);
+        });
 
     assertThat(opened.map(Checkpoint::number)).contains(4L);
   }

@@ -398,18 +398,17 @@ class MapTest {
         start(mesh.world(spec), items(50), (rank, item) -> item == 17 ? block(item) : item);
     awaitBlocked(1);
 
-    Waiting.untilAsserted(
-        () -> {
-          WorldStacks stacks = get(mesh.mesh().admin().stacks(SliceName.all(spec.id())));
-          assertThat(stacks.asks()).isEmpty();
-          assertThat(stacks.activities())
-              .map(RankActivity::activity)
-              .filteredOn(Activity.Actor.class::isInstance)
-              .map(Activity.Actor.class::cast)
-              .allMatch(actor -> actor.message().isEmpty() && actor.pendingAsk().isEmpty())
-              .flatMap(actor -> actor.task().map(Activity.Task::details).orElse(List.of()))
-              .containsExactly("item 17");
-        });
+    Waiting.untilAsserted(() -> {
+      WorldStacks stacks = get(mesh.mesh().admin().stacks(SliceName.all(spec.id())));
+      assertThat(stacks.asks()).isEmpty();
+      assertThat(stacks.activities())
+          .map(RankActivity::activity)
+          .filteredOn(Activity.Actor.class::isInstance)
+          .map(Activity.Actor.class::cast)
+          .allMatch(actor -> actor.message().isEmpty() && actor.pendingAsk().isEmpty())
+          .flatMap(actor -> actor.task().map(Activity.Task::details).orElse(List.of()))
+          .containsExactly("item 17");
+    });
     gate.countDown();
     get(results);
   }

@@ -238,11 +238,10 @@ class TaskSchedulerTest {
   private static List<TaskResult<Integer>> results(TaskScheduler scheduler) {
     return Stream.generate(scheduler::poll)
         .takeWhile(Optional::isPresent)
-        .<TaskResult<Integer>>map(
-            task ->
-                task.get().result instanceof TaskResult.Value<byte[]> bytes
-                    ? new TaskResult.Value<>(value(bytes.value()))
-                    : new TaskResult.Failure<>(error(task.get().result)))
+        .<TaskResult<Integer>>map(task ->
+            task.get().result instanceof TaskResult.Value<byte[]> bytes
+                ? new TaskResult.Value<>(value(bytes.value()))
+                : new TaskResult.Failure<>(error(task.get().result)))
         .toList();
   }
 

@@ -94,11 +94,10 @@ class ConnectionsTest {
   }
 
   private long echo(Connections node) {
-    return node.register(
-        (sender, bytes, elements) -> {
-          received.incrementAndGet();
-          return bytes;
-        });
+    return node.register((sender, bytes, elements) -> {
+      received.incrementAndGet();
+      return bytes;
+    });
   }
 
   private static TransferException failure(CompletableFuture<byte[]> response) {
@@ -135,11 +134,10 @@ class ConnectionsTest {
     Connections server = node(directory, ofServer);
     AtomicReference<Object> arrived = new AtomicReference<>();
     long echo =
-        server.register(
-            (sender, bytes, elements) -> {
-              arrived.set(elements.orElseThrow().array());
-              return bytes;
-            });
+        server.register((sender, bytes, elements) -> {
+          arrived.set(elements.orElseThrow().array());
+          return bytes;
+        });
     Random random = new Random(1);
 
     for (int length :
@@ -161,11 +159,10 @@ class ConnectionsTest {
     assertThat(SharedSlotsTest.mappings(directory)).isEqualTo(mappings);
 
     long resetting =
-        server.register(
-            (sender, bytes, elements) -> {
-              server.disconnect();
-              return bytes;
-            });
+        server.register((sender, bytes, elements) -> {
+          server.disconnect();
+          return bytes;
+        });
     assertThat(failure(client.send(server.address(), resetting, 0, new byte[5_000_000])).kind())
         .isEqualTo(Kind.DISCONNECTED);
     Waiting.untilAsserted(() -> assertThat(SharedSlotsTest.mappings(directory)).isZero());
@@ -253,19 +250,18 @@ class ConnectionsTest {
   }
 
   private static SSLEngineProviderSetup objecting(AtomicReference<Throwable> objection) {
-    return SSLEngineProviderSetup.create(
-        system ->
-            new ConfigSSLEngineProvider(system) {
-              @Override
-              public Option<Throwable> verifyClientSession(String host, SSLSession session) {
-                return Option.apply(objection.get());
-              }
+    return SSLEngineProviderSetup.create(system ->
+        new ConfigSSLEngineProvider(system) {
+          @Override
+          public Option<Throwable> verifyClientSession(String host, SSLSession session) {
+            return Option.apply(objection.get());
+          }
 
-              @Override
-              public Option<Throwable> verifyServerSession(String host, SSLSession session) {
-                return Option.apply(objection.get());
-              }
-            });
+          @Override
+          public Option<Throwable> verifyServerSession(String host, SSLSession session) {
+            return Option.apply(objection.get());
+          }
+        });
   }
 
   @ParameterizedTest
@@ -399,11 +395,10 @@ class ConnectionsTest {
     Connections server = node(PLAIN);
     Connections client = node(PLAIN);
     long resetting =
-        server.register(
-            (sender, bytes, elements) -> {
-              server.disconnect();
-              return bytes;
-            });
+        server.register((sender, bytes, elements) -> {
+          server.disconnect();
+          return bytes;
+        });
 
     assertThat(failure(client.send(server.address(), resetting, 0, HELLO)))
         .hasMessageContainingAll(client.name(), DataAddress.parse(server.address()).toString());

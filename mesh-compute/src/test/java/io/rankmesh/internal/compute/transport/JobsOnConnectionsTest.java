@@ -60,11 +60,10 @@ class JobsOnConnectionsTest {
   private static World world;
 
   private static Behavior<String> findNode(SpawnContext spawn, String unused) {
-    return Behaviors.setup(
-        context -> {
-          NODES.add(context.getSystem());
-          return Behaviors.empty();
-        });
+    return Behaviors.setup(context -> {
+      NODES.add(context.getSystem());
+      return Behaviors.empty();
+    });
   }
 
   @BeforeAll
@@ -120,10 +119,9 @@ class JobsOnConnectionsTest {
     long before = linkBytes(mesh);
 
     long forFunction =
-        traffic(
-            () ->
-                assertThat(get(Compute.on(world).run(rank -> Arrays.hashCode(data))).values())
-                    .containsOnly(hash));
+        traffic(() ->
+            assertThat(get(Compute.on(world).run(rank -> Arrays.hashCode(data))).values())
+                .containsOnly(hash));
     List<byte[]> results =
         get(onTwoRanks().run(rank -> rank.broadcast(kept.get(rank), 1))).values();
     List<byte[]> mapped =
@@ -156,13 +154,12 @@ class JobsOnConnectionsTest {
         get(
             onTwoRanks()
                 .withCheckpoints(directory)
-                .run(
-                    rank -> {
-                      int state = rank.restore(Integer.class).orElse(0);
-                      rank.checkpoint(state + 1);
-                      resetInFirstAttempt(rank);
-                      return rank.allReduce(state, Op.SUM);
-                    }));
+                .run(rank -> {
+                  int state = rank.restore(Integer.class).orElse(0);
+                  rank.checkpoint(state + 1);
+                  resetInFirstAttempt(rank);
+                  return rank.allReduce(state, Op.SUM);
+                }));
 
     assertThat(sums.values()).containsExactly(2, 2);
   }
@@ -183,13 +180,12 @@ class JobsOnConnectionsTest {
       int before = STEPS.get();
       CompletableFuture<?> busy =
           onTwoRanks()
-              .execute(
-                  rank -> {
-                    while (true) {
-                      rank.allReduce(new byte[8 * LARGE], Op.SUM);
-                      STEPS.incrementAndGet();
-                    }
-                  });
+              .execute(rank -> {
+                while (true) {
+                  rank.allReduce(new byte[8 * LARGE], Op.SUM);
+                  STEPS.incrementAndGet();
+                }
+              });
       Waiting.until("a step", () -> STEPS.get() > before + 2);
       busy.cancel(true);
     }
@@ -209,13 +205,12 @@ class JobsOnConnectionsTest {
     AtomicInteger requests = new AtomicInteger();
     byte[] reference = LargeValues.offer(node, new byte[LARGE]);
     long id =
-        rank.register(
-            (sender, request, elements) -> {
-              if (requests.incrementAndGet() == 1) {
-                rank.disconnect();
-              }
-              return new byte[LARGE];
-            });
+        rank.register((sender, request, elements) -> {
+          if (requests.incrementAndGet() == 1) {
+            rank.disconnect();
+          }
+          return new byte[LARGE];
+        });
     ByteBuffer.wrap(reference).putLong(1, id);
 
     assertThat(get(LargeValues.fetch(world.system(), reference))).hasSize(LARGE);
@@ -251,11 +246,10 @@ class JobsOnConnectionsTest {
 
     var results =
         Source.single(0)
-            .map(
-                item -> {
-                  Connections.get(world.system()).close(); // where the function was offered
-                  return item;
-                })
+            .map(item -> {
+              Connections.get(world.system()).close(); // where the function was offered
+              return item;
+            })
             .via(Compute.on(world.at(32)).flow((rank, item) -> data.length))
             .runForeach(TaskResult::orThrow, world.system());
 
@@ -286,21 +280,19 @@ class JobsOnConnectionsTest {
     Compute compute = Compute.on(world.slice("slot", Selection.range(0, 2, 1)));
     List<CompletableFuture<ValueMesh<Boolean>>> jobs =
         IntStream.of(1, 100)
-            .mapToObj(
-                first ->
-                    compute.run(
-                        rank -> {
-                          boolean isRight = true;
-                          int[] array = new int[3_000_001];
-                          for (int factor : new int[] {first, first + 1}) {
-                            Arrays.setAll(array, i -> factor * i + rank.index());
-                            rank.allReduce(array, Op.SUM);
-                            isRight &=
-                                IntStream.range(0, array.length)
-                                    .allMatch(i -> array[i] == 4 * factor * i + 6);
-                          }
-                          return isRight;
-                        }))
+            .mapToObj(first ->
+                compute.run(rank -> {
+                  boolean isRight = true;
+                  int[] array = new int[3_000_001];
+                  for (int factor : new int[] {first, first + 1}) {
+                    Arrays.setAll(array, i -> factor * i + rank.index());
+                    rank.allReduce(array, Op.SUM);
+                    isRight &=
+                        IntStream.range(0, array.length)
+                            .allMatch(i -> array[i] == 4 * factor * i + 6);
+                  }
+                  return isRight;
+                }))
             .toList();
 
     jobs.forEach(job -> assertThat(get(job).values()).containsOnly(true));

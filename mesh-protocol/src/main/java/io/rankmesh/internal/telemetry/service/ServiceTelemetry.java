@@ -84,11 +84,9 @@ public final class ServiceTelemetry implements Extension {
   }
 
   private void connect() {
-    services.forEach(
-        (id, service) ->
-            observers.put(
-                id,
-                subscriptions.stream().flatMap(it -> it.observerOf(service).stream()).toList()));
+    services.forEach((id, service) ->
+        observers.put(
+            id, subscriptions.stream().flatMap(it -> it.observerOf(service).stream()).toList()));
   }
 
   /** Returns the observers of a world, without locking. There are none unless it is a service. */

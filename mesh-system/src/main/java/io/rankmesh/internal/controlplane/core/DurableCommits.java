@@ -135,11 +135,10 @@ public final class DurableCommits {
   public boolean holdsBack(SnapshotFilter filter) {
     return Stream.concat(saving.stream(), waiting.stream())
         .flatMap(batch -> batch.effects().stream())
-        .anyMatch(
-            effect ->
-                effect instanceof Effect.Publish change
-                    && !(change.delta() instanceof WorldUpdate.Notice)
-                    && change.matches(filter));
+        .anyMatch(effect ->
+            effect instanceof Effect.Publish change
+                && !(change.delta() instanceof WorldUpdate.Notice)
+                && change.matches(filter));
   }
 
   public StoredWorlds stored() {

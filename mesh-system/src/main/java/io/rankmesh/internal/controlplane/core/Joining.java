@@ -70,10 +70,8 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
     Optional<ProcSlot> slot =
         world
             .slot(proc)
-            .filter(
-                current ->
-                    current.hasProcess()
-                        && current.incarnation() == request.incarnation().number());
+            .filter(current ->
+                current.hasProcess() && current.incarnation() == request.incarnation().number());
     if (slot.isEmpty()) {
       world.ranks().adopt(request);
     } else if (slot.get().state() instanceof Stopping) {
@@ -161,11 +159,10 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
     }
     return slot.filter(
             s -> incarnation == s.incarnation() && !s.hasProcess() && s.joined().isEmpty())
-        .flatMap(
-            ended ->
-                ended.state() instanceof Pending
-                    ? replaced(proc)
-                    : refuse(proc, ended.state().doing(), "restart it"));
+        .flatMap(ended ->
+            ended.state() instanceof Pending
+                ? replaced(proc)
+                : refuse(proc, ended.state().doing(), "restart it"));
   }
 
   private boolean isOlder(JoinRequest request) {

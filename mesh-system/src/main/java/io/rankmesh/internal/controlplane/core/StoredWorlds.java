@@ -78,12 +78,11 @@ public final class StoredWorlds {
   void saved() {
     writing.forEach(hosts::remove);
     writing.clear();
-    afterWrite.ifPresent(
-        stored -> {
-          hosts.putAll(stored.ofWorlds());
-          drainingHosts = stored.draining();
-          isKnown = true;
-        });
+    afterWrite.ifPresent(stored -> {
+      hosts.putAll(stored.ofWorlds());
+      drainingHosts = stored.draining();
+      isKnown = true;
+    });
     afterWrite = Optional.empty();
   }
 

@@ -67,9 +67,8 @@ final class Takeover {
         records.stream().sorted(Comparator.comparing(WorldRecord::version)).toList()) {
       List<ClusterNode> stale =
           WorldRecords.hosts(record)
-              .flatMap(
-                  host ->
-                      state.hosts().on(host.node()).filter(known -> !known.equals(host)).stream())
+              .flatMap(host ->
+                  state.hosts().on(host.node()).filter(known -> !known.equals(host)).stream())
               .map(HostNode::clusterNode)
               .toList();
       stale.forEach(replaced);

@@ -161,12 +161,11 @@ public final class Worlds {
     drains.restartDeadline();
     state
         .unconfirmedStops()
-        .forEach(
-            (world, stop) -> {
-              if (stop.isHeld()) {
-                hosts.hold(world, true);
-              }
-            });
+        .forEach((world, stop) -> {
+          if (stop.isHeld()) {
+            hosts.hold(world, true);
+          }
+        });
     for (WorldState world : state.worlds()) {
       if (world.group().isHeld()) {
         hosts.hold(world.id(), true);

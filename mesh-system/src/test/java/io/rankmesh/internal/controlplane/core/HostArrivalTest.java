@@ -74,15 +74,13 @@ class HostArrivalTest {
 
     assertThat(scene.effects(Effect.SpawnProcs.class))
         .singleElement()
-        .satisfies(
-            spawn -> {
-              assertThat(spawn.host()).isEqualTo(poolHost(HOST_A));
-              assertThat(spawn.procs().world()).isEqualTo(TRAIN);
-              assertThat(spawn.environment()).isEqualTo(Scene.JVM);
-              assertThat(spawn.shape())
-                  .isEqualTo(world(TRAIN).ranks(2).perHost(2).request().shape());
-              assertThat(spawn.procs().incarnation()).isEqualTo(scene.now.toEpochMilli());
-            });
+        .satisfies(spawn -> {
+          assertThat(spawn.host()).isEqualTo(poolHost(HOST_A));
+          assertThat(spawn.procs().world()).isEqualTo(TRAIN);
+          assertThat(spawn.environment()).isEqualTo(Scene.JVM);
+          assertThat(spawn.shape()).isEqualTo(world(TRAIN).ranks(2).perHost(2).request().shape());
+          assertThat(spawn.procs().incarnation()).isEqualTo(scene.now.toEpochMilli());
+        });
   }
 
   @Test

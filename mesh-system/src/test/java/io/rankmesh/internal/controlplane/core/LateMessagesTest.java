@@ -163,12 +163,10 @@ class LateMessagesTest {
     scene.createWorld(world(TRAIN).ranks(1));
     scene.procJoinsAs(TRAIN_0, /* incarnation= */ 6);
 
-    scene.effectsOf(
-        worlds ->
-            worlds
-                .procs()
-                .responsiveness(
-                    TRAIN_0, /* incarnation= */ 5, /* isResponsive= */ false, scene.now));
+    scene.effectsOf(worlds ->
+        worlds
+            .procs()
+            .responsiveness(TRAIN_0, /* incarnation= */ 5, /* isResponsive= */ false, scene.now));
 
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
   }
@@ -183,9 +181,8 @@ class LateMessagesTest {
     scene.requestForcedDrain(HOST_A);
     Effect.StopHost stop = scene.effects(Effect.StopHost.class).get(0);
 
-    scene.effectsOf(
-        worlds ->
-            worlds.hosts().stopped(stop, HostStopResult.ignored(HOST_A, "old epoch"), scene.now));
+    scene.effectsOf(worlds ->
+        worlds.hosts().stopped(stop, HostStopResult.ignored(HOST_A, "old epoch"), scene.now));
 
     assertThat(scene.snapshot(TRAIN).procs().get(0).health()).isEqualTo(new ProcHealth.Alive());
   }

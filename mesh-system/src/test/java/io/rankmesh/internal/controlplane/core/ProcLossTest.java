@@ -47,11 +47,10 @@ class ProcLossTest {
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Unhealthy(then));
     assertThat(unhealthyProcs())
         .singleElement()
-        .satisfies(
-            state -> {
-              assertThat(state.proc()).isEqualTo(TRAIN_1);
-              assertThat(state.health()).isEqualTo(new ProcHealth.Exited(exitCode(3)));
-            });
+        .satisfies(state -> {
+          assertThat(state.proc()).isEqualTo(TRAIN_1);
+          assertThat(state.health()).isEqualTo(new ProcHealth.Exited(exitCode(3)));
+        });
   }
 
   @Test

@@ -107,10 +107,9 @@ class ProgramWorldsTest {
     Map<ProcId, ProcHealth> ends = new HashMap<>();
     for (PendingRanks run : scene.snapshot(TRAIN).pending()) {
       IntStream.range(0, run.count())
-          .forEach(
-              i ->
-                  run.end()
-                      .ifPresent(end -> ends.put(TRAIN.proc(run.first().rank().value() + i), end)));
+          .forEach(i ->
+              run.end()
+                  .ifPresent(end -> ends.put(TRAIN.proc(run.first().rank().value() + i), end)));
     }
     assertThat(ends)
         .isEqualTo(
@@ -184,9 +183,8 @@ class ProgramWorldsTest {
     Map<ProcId, Integer> counts = new HashMap<>();
     for (Effect.SpawnProcs spawn : scene.effects(Effect.SpawnProcs.class)) {
       spawn.procs().ranks().stream()
-          .forEach(
-              rank ->
-                  counts.put(TRAIN.proc(rank), spawn.group().orElseThrow().restarts().of(rank)));
+          .forEach(rank ->
+              counts.put(TRAIN.proc(rank), spawn.group().orElseThrow().restarts().of(rank)));
     }
     return counts;
   }

@@ -131,11 +131,8 @@ class RankStateTest {
     ProcExit exit = new ProcExit(new ProcExit.Outcome.Exited(1), List.of(), Optional.of(scene.now));
     scene.requestRestart(TRAIN_0);
 
-    scene.effectsOf(
-        worlds ->
-            worlds
-                .procs()
-                .responsiveness(TRAIN_0, incarnation, /* isResponsive= */ false, scene.now));
+    scene.effectsOf(worlds ->
+        worlds.procs().responsiveness(TRAIN_0, incarnation, /* isResponsive= */ false, scene.now));
     scene.procExits(TRAIN_0, exit);
     scene.effectsOf(worlds -> worlds.procs().exited(TRAIN_0, incarnation, exit, scene.now));
 

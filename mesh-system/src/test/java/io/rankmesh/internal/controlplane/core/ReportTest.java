@@ -273,10 +273,9 @@ class ReportTest {
         .map(archive -> ((Effect.Archive) archive).last().state())
         .singleElement()
         .satisfies(last -> assertThat(last.status().isUp()).isFalse())
-        .satisfies(
-            last ->
-                assertThat(last.problems().lines())
-                    .containsExactly("actor train[0].trainer[0] failed: on fire"));
+        .satisfies(last ->
+            assertThat(last.problems().lines())
+                .containsExactly("actor train[0].trainer[0] failed: on fire"));
   }
 
   private ProcSupervisionState report(

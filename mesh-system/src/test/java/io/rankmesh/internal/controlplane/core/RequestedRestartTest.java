@@ -99,9 +99,8 @@ class RequestedRestartTest {
     assertThat(scene.effects())
         .filteredOn(Effect.NotifyProcs.class::isInstance)
         .map(effect -> ((Effect.NotifyProcs) effect).message())
-        .map(
-            message ->
-                message instanceof Unbind unbind ? unbind.loss() : ((NoSuchProc) message).loss())
+        .map(message ->
+            message instanceof Unbind unbind ? unbind.loss() : ((NoSuchProc) message).loss())
         .containsExactly(
             Optional.of(restarting.loss(TRAIN_3)), Optional.of(restarting.loss(TRAIN_3)));
     assertThat(scene.effects())

@@ -225,9 +225,8 @@ public final class Scene {
 
   /** Lets a pool host list these procs, and returns the effects. */
   List<Effect> hostListsProcs(String node, ProcIncarnation... procs) {
-    return effectsOf(
-        core ->
-            core.hosts().reported(Given.poolHost(node), ProcIncarnations.of(List.of(procs)), now));
+    return effectsOf(core ->
+        core.hosts().reported(Given.poolHost(node), ProcIncarnations.of(List.of(procs)), now));
   }
 
   List<Effect> hostListsNoProcs(String node) {
@@ -421,12 +420,11 @@ public final class Scene {
   /** Returns the procs that hosts were requested to end, as {@code node: train[0] train[1]}. */
   public List<String> terminateRequests() {
     return effects(Effect.TerminateProcs.class).stream()
-        .map(
-            end ->
-                end.host().node()
-                    + end.procs().stream()
-                        .map(proc -> " " + proc.id())
-                        .collect(Collectors.joining("", ":", "")))
+        .map(end ->
+            end.host().node()
+                + end.procs().stream()
+                    .map(proc -> " " + proc.id())
+                    .collect(Collectors.joining("", ":", "")))
         .toList();
   }
 
@@ -471,9 +469,8 @@ public final class Scene {
    */
   public List<Deadline> runningDeadlines() {
     return EffectQueries.deadlines(effects).stream()
-        .filter(
-            deadline ->
-                !(deadline instanceof Deadline.Stalled || deadline instanceof Deadline.Rejoin))
+        .filter(deadline ->
+            !(deadline instanceof Deadline.Stalled || deadline instanceof Deadline.Rejoin))
         .toList();
   }
 

@@ -151,11 +151,10 @@ class SnapshotsTest {
 
     assertThat(scene.snapshot(TRAIN).procs())
         .singleElement()
-        .satisfies(
-            proc -> {
-              assertThat(proc.labels()).isEqualTo(GPU);
-              assertThat(proc.health()).isEqualTo(new ProcHealth.Unreachable());
-            });
+        .satisfies(proc -> {
+          assertThat(proc.labels()).isEqualTo(GPU);
+          assertThat(proc.health()).isEqualTo(new ProcHealth.Unreachable());
+        });
   }
 
   @Test

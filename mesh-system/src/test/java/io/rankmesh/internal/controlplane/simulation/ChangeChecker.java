@@ -53,14 +53,13 @@ final class ChangeChecker {
       return accepted(new ChangeHistory(mesh, plane, id, change, accepted.generation(), before));
     }
     mesh.seen.add(earlier.isPresent() ? "repeated" : name(change) + " refused");
-    earlier.ifPresent(
-        first ->
-            check(
-                reply.equals(new ChangeReply.Accepted(first.generation)),
-                "%s was accepted as %s, and now gets %s",
-                first,
-                first.generation,
-                reply));
+    earlier.ifPresent(first ->
+        check(
+            reply.equals(new ChangeReply.Accepted(first.generation)),
+            "%s was accepted as %s, and now gets %s",
+            first,
+            first.generation,
+            reply));
     List<Object> results = new ArrayList<>(plane.worlds().takeEffects(plane.now()));
     if (!plane.isSaving()) {
       results.addAll(plane.worlds().takeRecords(plane.now()));
@@ -182,11 +181,8 @@ final class ChangeChecker {
     return mesh.isDisturbed()
         || all.stream()
             .filter(change::overlaps)
-            .anyMatch(
-                other ->
-                    other.world.isEmpty()
-                        || change.world.isEmpty()
-                        || other.world.equals(change.world))
+            .anyMatch(other ->
+                other.world.isEmpty() || change.world.isEmpty() || other.world.equals(change.world))
         || mesh.checker.worlds.histories().stream()
             .filter(change::concerns)
             .anyMatch(world -> world.isGivenUp() || hasExits(world));
@@ -329,13 +325,12 @@ final class ChangeChecker {
     return !host.isShuttingDown()
         && mesh.checker.worlds.histories().stream()
             .filter(drain::concerns)
-            .allMatch(
-                world ->
-                    !world.isGivenUp()
-                        && world.isWholeSince(mesh.clock.now())
-                        && world.procs().noneMatch(proc -> proc.isAlive() && proc.isStopping())
-                        && open.stream().noneMatch(other -> other.world.equals(Optional.of(world)))
-                        && (isForced(host) || hasRoomWithout(host, world)));
+            .allMatch(world ->
+                !world.isGivenUp()
+                    && world.isWholeSince(mesh.clock.now())
+                    && world.procs().noneMatch(proc -> proc.isAlive() && proc.isStopping())
+                    && open.stream().noneMatch(other -> other.world.equals(Optional.of(world)))
+                    && (isForced(host) || hasRoomWithout(host, world)));
   }
 
   private boolean hasRoomWithout(SimulatedHost host, WorldHistory world) {

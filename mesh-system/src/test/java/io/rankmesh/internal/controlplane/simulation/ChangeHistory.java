@@ -75,10 +75,9 @@ final class ChangeHistory {
             .map(node -> mesh.hosts.get(node.uid()));
     this.usingHost =
         before.stream()
-            .filter(
-                some ->
-                    some.hosts().stream()
-                        .anyMatch(host -> Optional.of(host.node()).equals(node(change))))
+            .filter(some ->
+                some.hosts().stream()
+                    .anyMatch(host -> Optional.of(host.node()).equals(node(change))))
             .map(some -> mesh.checker.worlds.of(some.labels()))
             .toList();
     this.runningBefore = mesh.checker.processes.alive();

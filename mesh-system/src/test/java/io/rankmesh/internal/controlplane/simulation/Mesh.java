@@ -114,10 +114,9 @@ final class Mesh {
   void request(Consumer<Plane> request) {
     singleton
         .current()
-        .ifPresent(
-            plane ->
-                network.send(
-                    client, plane.node, () -> plane.receiveRequest(() -> request.accept(plane))));
+        .ifPresent(plane ->
+            network.send(
+                client, plane.node, () -> plane.receiveRequest(() -> request.accept(plane))));
   }
 
   /** Sends a reply or an event to a user. */

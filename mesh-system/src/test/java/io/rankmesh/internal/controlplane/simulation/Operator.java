@@ -120,12 +120,11 @@ final class Operator {
     }
 
     private void poll(Generation awaited) {
-      mesh.request(
-          plane ->
-              plane.onProgress(
-                  awaited,
-                  progress ->
-                      mesh.reply(plane, () -> isDone |= !(progress instanceof Progress.Pending))));
+      mesh.request(plane ->
+          plane.onProgress(
+              awaited,
+              progress ->
+                  mesh.reply(plane, () -> isDone |= !(progress instanceof Progress.Pending))));
     }
 
     @Override

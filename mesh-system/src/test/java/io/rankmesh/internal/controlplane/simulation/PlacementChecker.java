@@ -57,15 +57,14 @@ final class PlacementChecker {
       }
     }
     if (lastPlane.equals(Optional.of(plane)) && plane.hasTakenOver()) {
-      now.forEach(
-          (rank, host) -> {
-            WorldState world = state.world(rank.world()).orElseThrow();
-            ProcSlot slot = world.slot(rank).orElseThrow();
-            boolean hasStayed = slot.host().equals(Optional.of(host)) && assigned.containsKey(rank);
-            if (!host.equals(assigned.get(rank)) && !hasStayed) {
-              checkAssignment(state, world, slot, host);
-            }
-          });
+      now.forEach((rank, host) -> {
+        WorldState world = state.world(rank.world()).orElseThrow();
+        ProcSlot slot = world.slot(rank).orElseThrow();
+        boolean hasStayed = slot.host().equals(Optional.of(host)) && assigned.containsKey(rank);
+        if (!host.equals(assigned.get(rank)) && !hasStayed) {
+          checkAssignment(state, world, slot, host);
+        }
+      });
     }
     ServiceWorkload.allIn(state).forEach(this::checkPlan);
     assigned = now;
@@ -90,17 +89,15 @@ final class PlacementChecker {
       }
     }
     plan.obsolete()
-        .forEach(
-            (host, shards) ->
-                check(
-                    shards.stream()
-                        .flatMapToInt(world.layout()::ranksOf)
-                        .allMatch(
-                            rank -> serves.test(rank) && !ranksOn(world, host).contains(rank)),
-                    "%s is to delete %s of %s, which don't all serve elsewhere",
-                    host,
-                    shards,
-                    world.id()));
+        .forEach((host, shards) ->
+            check(
+                shards.stream()
+                    .flatMapToInt(world.layout()::ranksOf)
+                    .allMatch(rank -> serves.test(rank) && !ranksOn(world, host).contains(rank)),
+                "%s is to delete %s of %s, which don't all serve elsewhere",
+                host,
+                shards,
+                world.id()));
   }
 
   private void checkAssignment(MeshState state, WorldState world, ProcSlot slot, HostNode host) {
@@ -174,12 +171,11 @@ final class PlacementChecker {
 
   private static boolean isAnyRankLeaving(WorldState world, HostNode host) {
     return world.hosts().processesOn(host).stream()
-        .anyMatch(
-            slot ->
-                !slot.state().isActive()
-                    || world.goal().isMoving(slot.rank())
-                    || LastPlan.of(world).delayedMoves().stream()
-                        .anyMatch(move -> move.ranks().contains(slot.rank())));
+        .anyMatch(slot ->
+            !slot.state().isActive()
+                || world.goal().isMoving(slot.rank())
+                || LastPlan.of(world).delayedMoves().stream()
+                    .anyMatch(move -> move.ranks().contains(slot.rank())));
   }
 
   /** Returns the ranks that run on a host, stop there, or are moving there. */
@@ -247,9 +243,8 @@ final class PlacementChecker {
     long inZoneOf(SimulatedHost host, int shard, SimulatedHost from) {
       Optional<String> zone = host.services.resources.zone();
       return hostsOf(shard).stream()
-          .filter(
-              other ->
-                  other != from && zone.isPresent() && zone.equals(other.services.resources.zone()))
+          .filter(other ->
+              other != from && zone.isPresent() && zone.equals(other.services.resources.zone()))
           .count();
     }
   }

@@ -191,14 +191,13 @@ final class Plane {
 
   /** Receives a request whose answer needs the state of all procs. */
   void receiveRequest(Runnable message) {
-    receive(
-        () -> {
-          if (isTakingOver) {
-            early.add(message);
-          } else {
-            message.run();
-          }
-        });
+    receive(() -> {
+      if (isTakingOver) {
+        early.add(message);
+      } else {
+        message.run();
+      }
+    });
   }
 
   private void commit() {
@@ -308,11 +307,10 @@ final class Plane {
         isNewest() && !mesh.hasServices()
             ? mesh.checker.changes.applied(this, id, change, reply, before)
             : () -> {};
-    commit(
-        () -> {
-          sent.run();
-          replyTo.accept(reply);
-        });
+    commit(() -> {
+      sent.run();
+      replyTo.accept(reply);
+    });
   }
 
   void onProgress(Generation generation, Consumer<Progress> replyTo) {

@@ -134,11 +134,10 @@ final class PlaneEffects {
 
   /** Keeps the loaded state from counting as changes. */
   void onLoaded(List<WorldSnapshot> worlds) {
-    worlds.forEach(
-        world ->
-            published.apply(
-                new WorldUpdate.Changed(
-                    world.ref(), world.procs(), world.pending(), Optional.of(world))));
+    worlds.forEach(world ->
+        published.apply(
+            new WorldUpdate.Changed(
+                world.ref(), world.procs(), world.pending(), Optional.of(world))));
   }
 
   List<WorldCause> publishedCauses(WorldId id) {
@@ -168,10 +167,8 @@ final class PlaneEffects {
                 refusal -> {
                   if (!isAnswered[0]) {
                     isAnswered[0] = true;
-                    refusal.ifPresent(
-                        why ->
-                            plane.on(
-                                (worlds, now) -> worlds.procs().refused(spawn.procs(), why, now)));
+                    refusal.ifPresent(why ->
+                        plane.on((worlds, now) -> worlds.procs().refused(spawn.procs(), why, now)));
                   }
                 }));
     plane.node.later(

@@ -83,12 +83,11 @@ final class ServiceChecker {
   private Stream<String> overdueAbsences(Plane plane) {
     return ServiceWorkload.allIn(plane.state()).stream()
         .flatMap(world -> ServiceWorkload.of(world).absences().all().stream())
-        .filter(
-            absence ->
-                mesh.clock.now()
-                        - absences.computeIfAbsent(
-                            List.of(plane, absence.number()), first -> mesh.clock.now())
-                    > mesh.application.returnTimeout)
+        .filter(absence ->
+            mesh.clock.now()
+                    - absences.computeIfAbsent(
+                        List.of(plane, absence.number()), first -> mesh.clock.now())
+                > mesh.application.returnTimeout)
         .map(absence -> "ranks " + absence.ranks() + " wait beyond the return timeout");
   }
 
@@ -104,17 +103,14 @@ final class ServiceChecker {
   private Stream<String> unexplainedWaits(Plane plane) {
     MeshState state = plane.state();
     return ServiceWorkload.allIn(state).stream()
-        .flatMap(
-            world ->
-                world.ranks().all().stream()
-                    .filter(slot -> slot.state().isActive())
-                    .filter(
-                        slot ->
-                            world.goal().isOutdated(slot) || isOnLeavingHost(state, world, slot)))
-        .filter(
-            slot ->
-                plane.publishedCauses(slot.proc().world()).stream()
-                    .noneMatch(cause -> explains(plane, cause, slot.proc())))
+        .flatMap(world ->
+            world.ranks().all().stream()
+                .filter(slot -> slot.state().isActive())
+                .filter(
+                    slot -> world.goal().isOutdated(slot) || isOnLeavingHost(state, world, slot)))
+        .filter(slot ->
+            plane.publishedCauses(slot.proc().world()).stream()
+                .noneMatch(cause -> explains(plane, cause, slot.proc())))
         .map(slot -> slot.proc() + " waits to move or restart without a cause");
   }
 
@@ -149,11 +145,10 @@ final class ServiceChecker {
   private Stream<String> leakedValues(Plane plane) {
     return mesh.cluster.members().stream()
         .flatMap(member -> Stream.ofNullable(mesh.hosts.get(member.node.id.uid())))
-        .flatMap(
-            host ->
-                host.services.unused().stream()
-                    .filter(rank -> !isNextHost(plane, host, rank))
-                    .map(rank -> host + " keeps a needless value of " + rank));
+        .flatMap(host ->
+            host.services.unused().stream()
+                .filter(rank -> !isNextHost(plane, host, rank))
+                .map(rank -> host + " keeps a needless value of " + rank));
   }
 
   private static boolean isNextHost(Plane plane, SimulatedHost host, ProcId rank) {

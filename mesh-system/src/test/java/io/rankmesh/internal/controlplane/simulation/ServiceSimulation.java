@@ -130,10 +130,8 @@ final class ServiceSimulation implements Seeds.History {
                 .allMatch(world -> world.status() instanceof WorldStatus.Live);
     List<SimulatedHost> busy =
         hosts().stream()
-            .filter(
-                host ->
-                    host.services.report().values().stream()
-                        .noneMatch(it -> it.serving().isEmpty()))
+            .filter(host ->
+                host.services.report().values().stream().noneMatch(it -> it.serving().isEmpty()))
             .toList();
     if (canAllWait && !busy.isEmpty()) {
       application.coldLoads = 0;
@@ -234,16 +232,14 @@ final class ServiceSimulation implements Seeds.History {
   /** The hosts create the service again. */
   private void stopAService() {
     WorldId service = clock.any(application.services).id();
-    mesh.request(
-        plane ->
-            plane
-                .snapshot(service)
-                .ifPresent(
-                    world -> {
-                      mesh.seen.add("service stopped");
-                      StopScope scope = new StopScope.Worlds(List.of(world.ref()));
-                      plane.onStop(scope, Duration.ofSeconds(2), false, () -> {});
-                    }));
+    mesh.request(plane ->
+        plane
+            .snapshot(service)
+            .ifPresent(world -> {
+              mesh.seen.add("service stopped");
+              StopScope scope = new StopScope.Worlds(List.of(world.ref()));
+              plane.onStop(scope, Duration.ofSeconds(2), false, () -> {});
+            }));
   }
 
   /** The report of the leave may reach the next control plane only after the node is gone. */
@@ -302,9 +298,8 @@ final class ServiceSimulation implements Seeds.History {
         check(host.services.unused().isEmpty(), "%s keeps %s", host, host.services.unused());
         check(
             host.services.report().get(world.world()).localShards().stream()
-                .noneMatch(
-                    shard ->
-                        isCompleteWithout(host, world.service().orElseThrow().shards().get(shard))),
+                .noneMatch(shard ->
+                    isCompleteWithout(host, world.service().orElseThrow().shards().get(shard))),
             "%s keeps needless files of %s",
             host,
             world.world());

@@ -395,10 +395,8 @@ final class SimulatedHost {
   void toPlane(Consumer<Plane> message) {
     mesh.singleton
         .seenFrom(node)
-        .ifPresent(
-            plane ->
-                mesh.network.send(
-                    node, plane.node, () -> plane.receive(() -> message.accept(plane))));
+        .ifPresent(plane ->
+            mesh.network.send(node, plane.node, () -> plane.receive(() -> message.accept(plane))));
   }
 
   @Override

@@ -263,9 +263,8 @@ final class SimulatedProc {
 
   private void reportResponsiveness() {
     boolean isResponsive = isResponsive();
-    host.tell(
-        (worlds, now) ->
-            worlds.procs().responsiveness(id(), start.incarnation(), isResponsive, now));
+    host.tell((worlds, now) ->
+        worlds.procs().responsiveness(id(), start.incarnation(), isResponsive, now));
   }
 
   // Stops and exits

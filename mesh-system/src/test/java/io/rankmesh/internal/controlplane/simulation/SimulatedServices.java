@@ -116,9 +116,8 @@ final class SimulatedServices {
 
   private long sumOverLoads(ToLongBiFunction<Service, Load> term) {
     return services.values().stream()
-        .mapToLong(
-            service ->
-                service.loads().mapToLong(load -> term.applyAsLong(service, load.getValue())).sum())
+        .mapToLong(service ->
+            service.loads().mapToLong(load -> term.applyAsLong(service, load.getValue())).sum())
         .sum();
   }
 
@@ -198,10 +197,8 @@ final class SimulatedServices {
     if (phase == Phase.UP) {
       boolean waits =
           services.values().stream()
-              .anyMatch(
-                  service ->
-                      service.spec.hasPreparation()
-                          || service.spec.layout().replicas().isPresent());
+              .anyMatch(service ->
+                  service.spec.hasPreparation() || service.spec.layout().replicas().isPresent());
       enter(waits ? Phase.ABOUT_TO_LEAVE : Phase.LEAVING, "on request");
     }
   }
@@ -240,12 +237,11 @@ final class SimulatedServices {
 
   private void poll(Predicate<Plane> consent, Phase next) {
     if (next.compareTo(phase) > 0) {
-      host.toPlane(
-          plane -> {
-            Runnable reply =
-                () -> mesh.network.send(plane.node, host.node, () -> enter(next, "with consent"));
-            plane.commit(consent.test(plane) ? reply : () -> {});
-          });
+      host.toPlane(plane -> {
+        Runnable reply =
+            () -> mesh.network.send(plane.node, host.node, () -> enter(next, "with consent"));
+        plane.commit(consent.test(plane) ? reply : () -> {});
+      });
       host.node.later(Times.RETRY, () -> poll(consent, next));
     }
   }

@@ -53,9 +53,8 @@ final class SwitchChecker {
   void tick() {
     mesh.singleton.current().filter(Plane::hasTakenOver).stream()
         .flatMap(plane -> ServiceWorkload.allIn(plane.state()).stream())
-        .forEach(
-            world ->
-                LastPlan.of(world).delayedMoves().forEach(delay -> noteDelay(world.id(), delay)));
+        .forEach(world ->
+            LastPlan.of(world).delayedMoves().forEach(delay -> noteDelay(world.id(), delay)));
     noteAvailableHosts();
   }
 
@@ -216,10 +215,8 @@ final class SwitchChecker {
             world.slot(proc.id()).filter(members::isServing).isEmpty()
                 || members
                     .hosts()
-                    .noneMatch(
-                        other ->
-                            mesh.checker.placement.couldTake(
-                                plane.state(), world, other, proc.rank())),
+                    .noneMatch(other ->
+                        mesh.checker.placement.couldTake(plane.state(), world, other, proc.rank())),
             "%s is given up, although another host could prepare it",
             proc);
       }

@@ -39,9 +39,8 @@ final class User {
     WorldRequest next = spec.get();
     // The repetition of a refused request may have been accepted.
     if (mesh.checker.worlds.histories().stream()
-        .noneMatch(
-            other ->
-                other.spec.world().equals(next.world()) && other.isThere() && !other.isGivenUp())) {
+        .noneMatch(other ->
+            other.spec.world().equals(next.world()) && other.isThere() && !other.isGivenUp())) {
       create(next, () -> mesh.clock.in(mesh.clock.between(0, REPEAT), () -> createWhenFree(spec)));
     }
   }

@@ -252,13 +252,12 @@ final class WorldChecker {
     boolean hasUsedUpItsRestarts =
         IntStream.range(0, history.size())
             .filter(rank -> history.behavior(rank) == ProcBehavior.CRASHES)
-            .anyMatch(
-                rank ->
-                    history
-                            .procs(rank)
-                            .filter(p -> p.endedBefore(history.evictedAt - TOLD_WITHIN))
-                            .count()
-                        >= times);
+            .anyMatch(rank ->
+                history
+                        .procs(rank)
+                        .filter(p -> p.endedBefore(history.evictedAt - TOLD_WITHIN))
+                        .count()
+                    >= times);
     if (hasUsedUpItsRestarts
         && history.respawns()
         && !history.isJoint()
@@ -293,10 +292,9 @@ final class WorldChecker {
             history.respawns()
                     && history
                         .procs()
-                        .anyMatch(
-                            proc ->
-                                proc.isStopping()
-                                    && !proc.endedBefore(now - history.recoveryMillis() - LATE))
+                        .anyMatch(proc ->
+                            proc.isStopping()
+                                && !proc.endedBefore(now - history.recoveryMillis() - LATE))
                 || now - restarted <= history.recoveryMillis() + LATE
                 || presentFor <= history.timeAfterTakeover + LATE,
             "%s has lost a rank for %s ms",

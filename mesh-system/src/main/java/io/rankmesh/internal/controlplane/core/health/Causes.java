@@ -66,9 +66,8 @@ public final class Causes {
   private static Stream<WorldCause> brokenHosts(MeshState state, WorldState world) {
     return state.hosts().brokenFor(world).entrySet().stream()
         .filter(host -> world.isConverging() && world.lacksHosts())
-        .filter(
-            host ->
-                host.getKey().dedicated().stream().allMatch(id -> id.serves().equals(world.id())))
+        .filter(host ->
+            host.getKey().dedicated().stream().allMatch(id -> id.serves().equals(world.id())))
         .map(host -> new WorldCause.BrokenHost(host.getKey().node(), host.getValue()));
   }
 
@@ -92,9 +91,8 @@ public final class Causes {
     return world
         .respawn()
         .filter(max -> used > 0)
-        .map(
-            max ->
-                new Restarts(Math.min(used, max.maxRestarts()), max.maxRestarts(), max.window()));
+        .map(max ->
+            new Restarts(Math.min(used, max.maxRestarts()), max.maxRestarts(), max.window()));
   }
 
   /** Returns the ranks that have exceeded the restart limit. */
@@ -112,14 +110,13 @@ public final class Causes {
     Stream<WorldCause> awaited =
         world.goal().restarting().stream()
             .filter(slot -> slot.joined().isEmpty() && !(slot.state() instanceof Ended))
-            .filter(
-                slot ->
-                    slot.state() instanceof Stopping
-                        || state
-                            .ledger()
-                            .state(slot.proc())
-                            .map(ProcSupervisionState::isHealthy)
-                            .orElse(true))
+            .filter(slot ->
+                slot.state() instanceof Stopping
+                    || state
+                        .ledger()
+                        .state(slot.proc())
+                        .map(ProcSupervisionState::isHealthy)
+                        .orElse(true))
             .map(slot -> awaited(world, slot));
     return of(state, world).with(bounded(Stream.concat(givenUp(world), awaited)));
   }

@@ -133,10 +133,9 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     return world.lacksHosts()
         && world.goal().isRestarting()
         && world.ranks().in(Pending.class).stream()
-            .anyMatch(
-                slot ->
-                    slot.incarnation() != ProcSlot.NEVER
-                        && slot.lostIncarnation() == slot.incarnation());
+            .anyMatch(slot ->
+                slot.incarnation() != ProcSlot.NEVER
+                    && slot.lostIncarnation() == slot.incarnation());
   }
 
   /**
@@ -221,9 +220,8 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
   private Stream<ProcSupervisionState> unhealthy(WorldState world) {
     Predicate<ProcSlot> isStopping = slot -> slot.state() instanceof Stopping;
     return state.ledger().unhealthy(world.id()).stream()
-        .filter(
-            proc ->
-                !world.workload().restartsMembers() || !(proc.health() instanceof ProcHealth.Alive))
+        .filter(proc ->
+            !world.workload().restartsMembers() || !(proc.health() instanceof ProcHealth.Alive))
         .filter(proc -> world.slot(proc.proc()).filter(isStopping).isEmpty());
   }
 }

@@ -44,9 +44,8 @@ public final class Publisher {
     world
         .unpublished()
         .takeRanks()
-        .forEach(
-            (rank, failed) ->
-                world.ranks().get(rank).ifPresent(slot -> capture(world, slot, failed, ranks)));
+        .forEach((rank, failed) ->
+            world.ranks().get(rank).ifPresent(slot -> capture(world, slot, failed, ranks)));
     return ranks;
   }
 

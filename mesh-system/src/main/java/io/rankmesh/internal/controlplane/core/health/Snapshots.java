@@ -45,12 +45,11 @@ public record Snapshots(MeshState state) {
   /** Returns the hosts of a world, at a cost that does not depend on their ranks. */
   public static List<HostInfo> hosts(WorldState world) {
     return world.hosts().byRank().entrySet().stream()
-        .map(
-            host ->
-                new HostInfo(
-                    HostId.of(world.id(), host.getKey()),
-                    host.getValue().node(),
-                    world.ranks().ranksOn(host.getKey())))
+        .map(host ->
+            new HostInfo(
+                HostId.of(world.id(), host.getKey()),
+                host.getValue().node(),
+                world.ranks().ranksOn(host.getKey())))
         .toList();
   }
 

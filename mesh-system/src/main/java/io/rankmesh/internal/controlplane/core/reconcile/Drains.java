@@ -274,10 +274,9 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
     for (WorldState world : isForced(host) ? List.<WorldState>of() : state.worldsOn(host)) {
       List<ProcSlot> stranded =
           toMove(world, host).stream()
-              .filter(
-                  slot ->
-                      world.goal().isHandedOver(slot.rank())
-                          && world.queue().needHost().contains(slot.rank()))
+              .filter(slot ->
+                  world.goal().isHandedOver(slot.rank())
+                      && world.queue().needHost().contains(slot.rank()))
               .toList();
       if (!stranded.isEmpty()
           && world.isConverging()

@@ -102,10 +102,9 @@ public record Launcher(MeshState state) {
                 request.environment(),
                 request.shape(),
                 request.procsPerHost(),
-                rendezvous.map(
-                    at ->
-                        new ProcessGroup(
-                            at, request.uid().value(), limit, restarts.only(starts.ranks()))),
+                rendezvous.map(at ->
+                    new ProcessGroup(
+                        at, request.uid().value(), limit, restarts.only(starts.ranks()))),
                 world.respawns(),
                 request.gracePeriod(),
                 OfReader.nameIn(request.labels()),
@@ -145,11 +144,10 @@ public record Launcher(MeshState state) {
     RankSet unwanted =
         RankSet.of(
             running.ranks().stream()
-                .filter(
-                    rank ->
-                        world
-                            .filter(existing -> isWanted(existing, rank, running.incarnation()))
-                            .isEmpty()));
+                .filter(rank ->
+                    world
+                        .filter(existing -> isWanted(existing, rank, running.incarnation()))
+                        .isEmpty()));
     if (!unwanted.isEmpty()) {
       state.emit(
           new Effect.TerminateProcs(
@@ -166,10 +164,9 @@ public record Launcher(MeshState state) {
     return incarnation > state.newestStoppedIncarnation(world.id())
         && world.hasRank(rank)
         && world.ranks().get(rank).stream()
-            .allMatch(
-                slot ->
-                    incarnation > slot.incarnation()
-                        || (incarnation == slot.incarnation() && slot.hasProcess()));
+            .allMatch(slot ->
+                incarnation > slot.incarnation()
+                    || (incarnation == slot.incarnation() && slot.hasProcess()));
   }
 
   // Repetitions

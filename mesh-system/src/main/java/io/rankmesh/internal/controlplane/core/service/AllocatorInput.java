@@ -34,23 +34,18 @@ final class AllocatorInput {
     Map<HostNode, Map<WorldId, ServiceReport>> reports =
         new TreeMap<>(Comparator.comparing(HostNode::node));
     pool.declarations()
-        .forEach(
-            (service, hosts) ->
-                hosts.forEach(
-                    (host, report) ->
-                        reports
-                            .computeIfAbsent(host, first -> new HashMap<>())
-                            .put(service, report)));
+        .forEach((service, hosts) ->
+            hosts.forEach((host, report) ->
+                reports.computeIfAbsent(host, first -> new HashMap<>()).put(service, report)));
     List<NodeInfo> nodes = new ArrayList<>();
-    reports.forEach(
-        (host, own) ->
-            nodes.add(
-                new NodeInfo(
-                    host,
-                    pool.versionOf(host),
-                    availability(pool, host),
-                    pool.resourcesOf(host),
-                    own)));
+    reports.forEach((host, own) ->
+        nodes.add(
+            new NodeInfo(
+                host,
+                pool.versionOf(host),
+                availability(pool, host),
+                pool.resourcesOf(host),
+                own)));
     return new Snapshot(
         nodes,
         ServiceWorkload.allIn(state).stream().map(AllocatorInput::service).toList(),

@@ -57,9 +57,8 @@ final class Confirmations {
             .orElseGet(() -> ask(hosts, now));
     ofThisRound.put(member, request);
     return hosts.stream()
-        .filter(
-            host ->
-                !ServiceMembers.of(world).on(host, report -> report.plan().isAtLeast(request.plan)))
+        .filter(host ->
+            !ServiceMembers.of(world).on(host, report -> report.plan().isAtLeast(request.plan)))
         .findFirst();
   }
 

@@ -90,9 +90,8 @@ public record ServiceMembers(HostPool pool, WorldState world) {
         .filter(any -> slot.hasProcess())
         .flatMap(this::on)
         .map(report -> report.stuck().get(slot.rank()))
-        .map(
-            activity ->
-                new WorldCause.CannotStop(slot.host().orElseThrow().node(), slot.proc(), activity));
+        .map(activity ->
+            new WorldCause.CannotStop(slot.host().orElseThrow().node(), slot.proc(), activity));
   }
 
   private Optional<WorldCause> whyHung(ProcSlot slot) {
@@ -100,10 +99,8 @@ public record ServiceMembers(HostPool pool, WorldState world) {
         .filter(any -> slot.hasProcess())
         .flatMap(this::on)
         .map(report -> report.hung().get(slot.rank()))
-        .map(
-            activity ->
-                new WorldCause.MemberHangs(
-                    slot.host().orElseThrow().node(), slot.proc(), activity));
+        .map(activity ->
+            new WorldCause.MemberHangs(slot.host().orElseThrow().node(), slot.proc(), activity));
   }
 
   /** Returns why the member of a rank can't start, serve or stop, if so. */
@@ -122,12 +119,10 @@ public record ServiceMembers(HostPool pool, WorldState world) {
         ? world
             .hosts()
             .next(slot.rank())
-            .filter(
-                next ->
-                    on(
-                        next,
-                        report ->
-                            report.hasPreparation() && !report.prepared().contains(slot.rank())))
+            .filter(next ->
+                on(
+                    next,
+                    report -> report.hasPreparation() && !report.prepared().contains(slot.rank())))
         : Optional.empty();
   }
 
@@ -261,15 +256,13 @@ public record ServiceMembers(HostPool pool, WorldState world) {
       Function<ProcSlot, Optional<HostNode>> where, boolean isAhead) {
     Map<String, List<Integer>> byNode = new TreeMap<>();
     slots()
-        .forEach(
-            slot ->
-                where
-                    .apply(slot)
-                    .ifPresent(
-                        host ->
-                            byNode
-                                .computeIfAbsent(host.node(), first -> new ArrayList<>())
-                                .add(slot.rank())));
+        .forEach(slot ->
+            where
+                .apply(slot)
+                .ifPresent(host ->
+                    byNode
+                        .computeIfAbsent(host.node(), first -> new ArrayList<>())
+                        .add(slot.rank())));
     return byNode.entrySet().stream()
         .map(node -> new WorldCause.Loading(node.getKey(), RankSet.of(node.getValue()), isAhead));
   }

@@ -198,19 +198,17 @@ public final class ServiceMoves {
     Map<Ruling.Objection, List<Integer>> unplaced = new LinkedHashMap<>();
     Map<Integer, WaitReason> refused = new HashMap<>();
     plan.obstacles()
-        .forEach(
-            (rank, obstacle) -> {
-              if (!hasProcess(world, rank)) {
-                unplaced.computeIfAbsent(obstacle, first -> new ArrayList<>()).add(rank);
-                world.ranks().get(rank).ifPresent(slot -> release(world, slot, obstacle));
-              } else if (obstacle instanceof Ruling.No) {
-                refused.put(rank, obstacle.reason());
-              }
-            });
+        .forEach((rank, obstacle) -> {
+          if (!hasProcess(world, rank)) {
+            unplaced.computeIfAbsent(obstacle, first -> new ArrayList<>()).add(rank);
+            world.ranks().get(rank).ifPresent(slot -> release(world, slot, obstacle));
+          } else if (obstacle instanceof Ruling.No) {
+            refused.put(rank, obstacle.reason());
+          }
+        });
     List<WorldCause.Unplaced> causes = new ArrayList<>();
-    unplaced.forEach(
-        (why, ranks) ->
-            causes.add(new WorldCause.Unplaced(RankSet.of(ranks), why.reason(), isTemporary(why))));
+    unplaced.forEach((why, ranks) ->
+        causes.add(new WorldCause.Unplaced(RankSet.of(ranks), why.reason(), isTemporary(why))));
     causes.forEach(cause -> warnOfLostShards(world, cause, plan));
     ServiceWorkload.of(world)
         .lastPlan(
@@ -225,12 +223,11 @@ public final class ServiceMoves {
     int[] lost =
         cause.ranks().stream()
             .filter(rank -> world.layout().otherReplicas(rank).allMatch(isRefused))
-            .filter(
-                rank ->
-                    !world
-                        .layout()
-                        .ranksOf(world.layout().shardOf(rank))
-                        .allMatch(LastPlan.of(world)::isGivenUp))
+            .filter(rank ->
+                !world
+                    .layout()
+                    .ranksOf(world.layout().shardOf(rank))
+                    .allMatch(LastPlan.of(world)::isGivenUp))
             .toArray();
     if (!cause.isTemporary() && lost.length > 0) {
       RankSet ranks = RankSet.of(IntStream.of(lost));

@@ -191,14 +191,13 @@ public final class Services {
     state
         .hosts()
         .declarations()
-        .forEach(
-            (service, hosts) -> {
-              if (!exists(service)
-                  && !state.isStopping(service)
-                  && state.unconfirmedHosts(service).isEmpty()) {
-                create(service, hosts, now);
-              }
-            });
+        .forEach((service, hosts) -> {
+          if (!exists(service)
+              && !state.isStopping(service)
+              && state.unconfirmedHosts(service).isEmpty()) {
+            create(service, hosts, now);
+          }
+        });
   }
 
   /**
@@ -359,12 +358,11 @@ public final class Services {
         }
       }
     }
-    next.forEach(
-        (host, plan) -> {
-          if (!plan.equals(plans.put(host.clusterNode(), plan))) {
-            state.emit(plan);
-          }
-        });
+    next.forEach((host, plan) -> {
+      if (!plan.equals(plans.put(host.clusterNode(), plan))) {
+        state.emit(plan);
+      }
+    });
   }
 
   /** Returns the ranks whose next proc will be on the host, or is starting there. */
@@ -387,22 +385,18 @@ public final class Services {
    */
   public boolean gainsByWaiting(HostNode host) {
     return ServiceWorkload.allIn(state).stream()
-        .filter(
-            world ->
-                ServiceMembers.of(world).on(host, ServiceReport::hasPreparation)
-                    || world.layout().replicas().isPresent())
-        .filter(
-            world ->
-                !unannounced.isEmpty()
-                    || !ServiceMembers.of(world).hosts().allMatch(state.hosts()::isGivingUpRanks))
-        .anyMatch(
-            world ->
-                world.hosts().processesOn(host).stream()
-                    .filter(ServiceMembers.of(world)::isServing)
-                    .anyMatch(
-                        slot ->
-                            mayFindPlace(world, slot)
-                                || ServiceMembers.of(world).awaitsReplica(slot, Set.of())));
+        .filter(world ->
+            ServiceMembers.of(world).on(host, ServiceReport::hasPreparation)
+                || world.layout().replicas().isPresent())
+        .filter(world ->
+            !unannounced.isEmpty()
+                || !ServiceMembers.of(world).hosts().allMatch(state.hosts()::isGivingUpRanks))
+        .anyMatch(world ->
+            world.hosts().processesOn(host).stream()
+                .filter(ServiceMembers.of(world)::isServing)
+                .anyMatch(slot ->
+                    mayFindPlace(world, slot)
+                        || ServiceMembers.of(world).awaitsReplica(slot, Set.of())));
   }
 
   /**

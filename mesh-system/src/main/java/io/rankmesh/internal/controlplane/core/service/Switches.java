@@ -244,9 +244,8 @@ final class Switches {
     delays.forEach(
         (rank, delay) -> ranks.computeIfAbsent(delay, first -> new ArrayList<>()).add(rank));
     List<WorldCause.MoveDelayed> causes = new ArrayList<>();
-    ranks.forEach(
-        (delay, some) ->
-            causes.add(new WorldCause.MoveDelayed(RankSet.of(some), delay.reason, delay.node)));
+    ranks.forEach((delay, some) ->
+        causes.add(new WorldCause.MoveDelayed(RankSet.of(some), delay.reason, delay.node)));
     return causes;
   }
 

@@ -359,15 +359,14 @@ public final class Shutdowns {
         state.unconfirmedStop(world, state.unconfirmedStop(world).without(node));
       }
     }
-    progressAll(
-        shutdown -> {
-          if (request.covers(shutdown.world(), shutdown.newestIncarnation())) {
-            shutdown.hostReplied(node, result);
-          }
-          if (request instanceof Effect.StopHost && result.ignored().isEmpty()) {
-            shutdown.hostShutDown(node);
-          }
-        });
+    progressAll(shutdown -> {
+      if (request.covers(shutdown.world(), shutdown.newestIncarnation())) {
+        shutdown.hostReplied(node, result);
+      }
+      if (request instanceof Effect.StopHost && result.ignored().isEmpty()) {
+        shutdown.hostShutDown(node);
+      }
+    });
   }
 
   /** Stops waiting for a removed node. A new host on the same node will be asked to stop, too. */

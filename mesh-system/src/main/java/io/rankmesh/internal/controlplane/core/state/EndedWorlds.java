@@ -49,9 +49,8 @@ public final class EndedWorlds {
     boolean isAll = filter.equals(SnapshotFilter.all());
     return byName.values().stream()
         .filter(ended -> filter.matches(ended.last()))
-        .map(
-            ended ->
-                isAll ? new EndedWorld(withProcs(ended.last(), List.of()), ended.event()) : ended)
+        .map(ended ->
+            isAll ? new EndedWorld(withProcs(ended.last(), List.of()), ended.event()) : ended)
         .toList();
   }
 

@@ -146,9 +146,8 @@ public final class MeshState {
             .add(new ProcIncarnation(slot.proc(), slot.incarnation()));
       }
     }
-    byHost.forEach(
-        (host, procs) ->
-            ProcIncarnations.of(procs).forEach(some -> emit(request.apply(host, some))));
+    byHost.forEach((host, procs) ->
+        ProcIncarnations.of(procs).forEach(some -> emit(request.apply(host, some))));
   }
 
   /** Returns the effects since the last call. */

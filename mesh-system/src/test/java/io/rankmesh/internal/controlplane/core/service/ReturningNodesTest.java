@@ -442,11 +442,10 @@ class ReturningNodesTest {
 
   static Stream<List<String>> pairs() {
     return NODES.stream()
-        .flatMap(
-            one ->
-                NODES.stream()
-                    .filter(other -> one.compareTo(other) < 0)
-                    .map(other -> List.of(one, other)));
+        .flatMap(one ->
+            NODES.stream()
+                .filter(other -> one.compareTo(other) < 0)
+                .map(other -> List.of(one, other)));
   }
 
   @ParameterizedTest

@@ -122,20 +122,19 @@ public final class ServiceHosts {
     countLoads(node, before);
     HostNode host = Given.poolHost(node);
     List<ProcIncarnations> procs = ProcIncarnations.of(List.of(leftovers));
-    scene.effectsOf(
-        core -> {
-          core.hosts().reported(host, procs, scene.now);
-          core.services()
-              .announced(
-                  new HostMessage.Announcement(
-                      host,
-                      procs,
-                      Optional.empty(),
-                      new HostResources(zone.apply(node), capacityBytes.applyAsLong(node)),
-                      reported.get(node),
-                      awaitsDownedHosts,
-                      /* isStopped= */ false));
-        });
+    scene.effectsOf(core -> {
+      core.hosts().reported(host, procs, scene.now);
+      core.services()
+          .announced(
+              new HostMessage.Announcement(
+                  host,
+                  procs,
+                  Optional.empty(),
+                  new HostResources(zone.apply(node), capacityBytes.applyAsLong(node)),
+                  reported.get(node),
+                  awaitsDownedHosts,
+                  /* isStopped= */ false));
+    });
   }
 
   /** Also stores the loaded shards, and checks that the ranks of a host fit into its capacity. */

@@ -71,10 +71,9 @@ final class Readiness {
         host.report().hasPreparation()
             && host.service().hosts().stream()
                 .filter(other -> !other.hasVersionOf(host))
-                .anyMatch(
-                    other ->
-                        other.availability() == Availability.LEAVING
-                            && !other.report().serving().isEmpty());
+                .anyMatch(other ->
+                    other.availability() == Availability.LEAVING
+                        && !other.report().serving().isEmpty());
     return Optional.of(WaitReason.NODE_LEAVING).filter(any -> isAnyAboutToTry);
   }
 
@@ -112,12 +111,11 @@ final class Readiness {
   static boolean awaitsRanks(Host host) {
     return host.report().isSettling()
         || host.ranks().stream()
-            .anyMatch(
-                rank ->
-                    rank.runsOn(host)
-                        ? !rank.isServing()
-                            && rank.state() != ServiceRank.State.FAILING
-                            && !rank.isStuck()
-                        : !rank.isStuck() && !rank.isHeldByReplica());
+            .anyMatch(rank ->
+                rank.runsOn(host)
+                    ? !rank.isServing()
+                        && rank.state() != ServiceRank.State.FAILING
+                        && !rank.isStuck()
+                    : !rank.isStuck() && !rank.isHeldByReplica());
   }
 }

@@ -48,10 +48,8 @@ final class Returns {
     IntSummaryStatistics counts = usable.stream().mapToInt(Host::rankCount).summaryStatistics();
     List<Host> lackingRanks =
         usable.stream()
-            .filter(
-                host ->
-                    host.rankCount()
-                        < (host.isReady() ? (int) counts.getAverage() : service.share()))
+            .filter(host ->
+                host.rankCount() < (host.isReady() ? (int) counts.getAverage() : service.share()))
             .toList();
     return absences.stream()
         .flatMap(ranks -> lackingRanks.stream().map(host -> Match.of(ranks, host)))

@@ -153,11 +153,10 @@ final class RoomSearch {
   private boolean displaceOthers(ServiceRank rank, Means means, Set<Host> visited) {
     List<Host> full =
         rank.service().hosts().stream()
-            .filter(
-                host ->
-                    !visited.contains(host)
-                        && !clearing.contains(host.room())
-                        && Rules.lacksOnlyRoom(rank, host))
+            .filter(host ->
+                !visited.contains(host)
+                    && !clearing.contains(host.room())
+                    && Rules.lacksOnlyRoom(rank, host))
             .sorted(Preferences.bestFirst(rank))
             .toList();
     visited.addAll(full);

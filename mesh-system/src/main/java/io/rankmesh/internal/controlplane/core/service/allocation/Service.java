@@ -56,9 +56,8 @@ final class Service {
     this.mayLoseNode =
         hosts.stream().anyMatch(host -> !host.report().returnTimeout().isZero())
             && ranks.stream()
-                .anyMatch(
-                    rank ->
-                        rank.hasMember() && rank.host().availability() == Availability.UNREACHABLE);
+                .anyMatch(rank ->
+                    rank.hasMember() && rank.host().availability() == Availability.UNREACHABLE);
   }
 
   private Host unknownHost() {

@@ -193,10 +193,8 @@ class AllocatorTest {
       return large <= 0 && small <= 0;
     }
     return LongStream.rangeClosed(0, capacities[node] / 3)
-        .anyMatch(
-            here ->
-                fits(
-                    large - here, small - (capacities[node] - 3 * here) / 2, capacities, node + 1));
+        .anyMatch(here ->
+            fits(large - here, small - (capacities[node] - 3 * here) / 2, capacities, node + 1));
   }
 
   @Test

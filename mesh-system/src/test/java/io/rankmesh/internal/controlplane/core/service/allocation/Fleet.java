@@ -127,15 +127,14 @@ final class Fleet {
 
   Snapshot snapshot() {
     List<ServiceInfo> infos = new ArrayList<>();
-    services.forEach(
-        (id, it) ->
-            infos.add(
-                new ServiceInfo(
-                    id,
-                    it.layout,
-                    it.ranks.stream().anyMatch(rank -> rank.host().isPresent()),
-                    List.copyOf(it.ranks),
-                    /* absences= */ List.of())));
+    services.forEach((id, it) ->
+        infos.add(
+            new ServiceInfo(
+                id,
+                it.layout,
+                it.ranks.stream().anyMatch(rank -> rank.host().isPresent()),
+                List.copyOf(it.ranks),
+                /* absences= */ List.of())));
     return new Snapshot(
         nodes.values().stream().map(this::info).toList(),
         infos,
@@ -211,11 +210,9 @@ final class Fleet {
         plans
             .get(id)
             .preempted()
-            .forEach(
-                rank ->
-                    ranks.set(
-                        rank,
-                        new RankInfo(Phase.STOPPED, Optional.empty(), Optional.empty(), false)));
+            .forEach(rank ->
+                ranks.set(
+                    rank, new RankInfo(Phase.STOPPED, Optional.empty(), Optional.empty(), false)));
         loads += plans.get(id).placed().size();
       }
       for (NodeInfo node : snapshot().nodes()) {
