@@ -46,7 +46,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <assembly.attach>false</assembly.attach>
@@ -71,31 +71,31 @@
     <akka.version>2.8.5</akka.version>
     <akka-http.version>10.5.3</akka-http.version>
     <akka-management.version>1.4.0</akka-management.version>
-    <akka-persistence-jdbc.version>5.1.0</akka-persistence-jdbc.version>
+    <akka-persistence-jdbc.version>5.2.1</akka-persistence-jdbc.version>
     <scala.binary.version>2.13</scala.binary.version>
     <scala.version>2.13.18</scala.version>
     <config.version>1.4.10</config.version>
     <micrometer.version>1.18.1</micrometer.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <opentelemetry-agent.version>2.34.0</opentelemetry-agent.version>
     <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <asm.version>9.11.1</asm.version>
-    <tls-channel.version>0.9.1</tls-channel.version>
+    <tls-channel.version>0.10.1</tls-channel.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>3.30.17</jline.version>
+    <jline.version>4.7.1</jline.version>
     <uplot.version>1.6.30</uplot.version>
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <json-schema-validator.version>1.5.9</json-schema-validator.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <archunit.version>1.5.1</archunit.version>
-    <h2.version>2.3.232</h2.version>
+    <h2.version>2.6.260</h2.version>
     <selenium.version>4.55.0</selenium.version>
-    <axe.version>4.11.1</axe.version>
+    <axe.version>4.14.1</axe.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <error-prone.version>2.53.0</error-prone.version>
+    <error-prone.version>2.54.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
   </properties>
 
@@ -243,11 +243,6 @@
         <version>${jline.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.jline</groupId>
-        <artifactId>jline-builtins</artifactId>
-        <version>${jline.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.webjars.npm</groupId>
         <artifactId>uplot</artifactId>
         <version>${uplot.version}</version>
@@ -344,7 +339,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>buildnumber-maven-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -392,7 +387,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -430,7 +425,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version> <!-- 3.7 needs Maven 3.9 -->
+        <version>3.7.0</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
           <forkCount>${mesh.test.forks}</forkCount>
@@ -456,7 +451,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>enforce</id>
@@ -466,10 +461,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8.6,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <dependencyConvergence/>
                 <bannedDependencies>
@@ -521,7 +516,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -587,7 +582,7 @@
                     <artifactItem>
                       <groupId>org.webjars.npm</groupId>
                       <artifactId>mermaid</artifactId>
-                      <version>11.6.0</version>
+                      <version>11.15.0</version>
                       <overWrite>true</overWrite>
                       <includes>**/dist/mermaid.min.js</includes>
                       <fileMappers>
@@ -617,7 +612,7 @@
           <plugin>
             <groupId>com.github.siom79.japicmp</groupId>
             <artifactId>japicmp-maven-plugin</artifactId>
-            <version>0.27.0</version>
+            <version>1.1.0</version>
             <configuration>
               <oldVersion>
                 <file>
@@ -729,7 +724,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Error Prone and NullAway check the main sources: `mvn compile -Panalysis`, on JDK 25. -->
+      <!-- Error Prone and NullAway check the main sources: `mvn compile -Panalysis`. -->
       <id>analysis</id>
       <properties>
         <enforcer.skip>true</enforcer.skip>

@@ -64,20 +64,26 @@ install_from_conda_forge() {
   PATH=$PATH:$work/$1/bin
 }
 
+# Adds a program to the PATH of this step.
+install_from_pypi() {
+  command -v "$1" >/dev/null && return
+  install_from_debian python3-venv
+  python3 -m venv "$work/$1"
+  "$work/$1/bin/pip" install -q --disable-pip-version-check "$1"
+  PATH=$PATH:$work/$1/bin
+}
+
+# Debian's JDK and Maven are too old, and so is the Maven of conda-forge, which only serves to download a newer one.
 install_java() {
-  command -v javac >/dev/null || install_from_debian openjdk-17-jdk-headless
-  command -v mvn >/dev/null || install_from_debian maven
+  local maven=3.10.3
+  if mvn -B -v 2>/dev/null | tr '
+' ' ' | grep -qE 'Maven (3\.[1-9][0-9]|[4-9]).*Java version: (2[5-9]|[3-9][0-9])'; then return; fi
+  micromamba create -y -q -p "$work/java" -c conda-forge openjdk=25 maven
+  export JAVA_HOME=$work/java/lib/jvm
+  (cd "$work" && java/bin/mvn -B -q dependency:unpack -DoutputDirectory=. -Dartifact=org.apache.maven:apache-maven:$maven:tar.gz:bin)
+  PATH=$work/apache-maven-$maven/bin:$JAVA_HOME/bin:$PATH
 }
 
 install_netlab() {
   install_from_debian iproute2 iptables nftables python3
-}
-
-# Makes Maven use JDK 25 in this step.
-use_jdk_25() {
-  JAVA_HOME=$(compgen -G '/usr/lib/jvm/*-25-*/bin/javac' | sed -n '1s|/bin/javac$||p') || {
-    micromamba create -y -q -p "$work/openjdk" -c conda-forge openjdk=25
-    JAVA_HOME=$work/openjdk/lib/jvm
-  }
-  export JAVA_HOME
 }

@@ -23,7 +23,7 @@
     <mesh.timeouts>${project.build.testOutputDirectory}/timeouts.conf</mesh.timeouts>
     <!-- Whether the JVMs that the tests start share a class data archive. -->
     <mesh.test.archive>false</mesh.test.archive>
-    <log4j.version>2.24.3</log4j.version>
+    <log4j.version>2.26.1</log4j.version>
   </properties>
 
   <dependencies>
@@ -43,12 +43,6 @@
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-actor-testkit-typed_${scala.binary.version}</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- A terminal emulator, to see the screens of the command line. -->
-      <groupId>org.jline</groupId>
-      <artifactId>jline-builtins</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -300,7 +294,7 @@
       <id>nightly</id>
       <properties>
         <mesh.test.archive>true</mesh.test.archive>
-        <kotlin.version>2.2.21</kotlin.version>
+        <kotlin.version>2.5.0</kotlin.version>
       </properties>
       <build>
         <plugins>
@@ -341,12 +335,12 @@
                     <artifactItem>
                       <groupId>org.jetbrains.kotlinx</groupId>
                       <artifactId>kotlinx-coroutines-core-jvm</artifactId>
-                      <version>1.8.0</version>
+                      <version>1.11.0</version>
                     </artifactItem>
                     <artifactItem>
                       <groupId>org.jetbrains</groupId>
                       <artifactId>annotations</artifactId>
-                      <version>13.0</version>
+                      <version>26.1.0</version>
                     </artifactItem>
                     <artifactItem>
                       <groupId>com.fasterxml.jackson.module</groupId>

@@ -31,7 +31,7 @@
 
   <properties>
     <jackson.version>2.23.1</jackson.version>
-    <lz4.version>1.16.0</lz4.version>
+    <lz4.version>1.17.1</lz4.version>
   </properties>
 
   <dependencyManagement>

@@ -108,6 +108,7 @@
   </dependencies>
 
   <build>
+    <finalName>mesh</finalName>
     <!-- target/dist is the unpacked distribution. mesh.jar is written last: ./mesh takes it as the sign of a complete build. -->
     <plugins>
       <plugin>
@@ -170,7 +171,6 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <outputDirectory>${project.build.directory}/dist</outputDirectory>
-          <finalName>mesh</finalName>
           <archive>
             <manifest>
               <mainClass>io.rankmesh.cli.Main</mainClass>

@@ -111,7 +111,6 @@
               <goal>create</goal>
             </goals>
             <configuration>
-              <urlScm>scm:git:file:///</urlScm>
               <buildNumberPropertyName>mesh.commit.id</buildNumberPropertyName>
               <shortRevisionLength>8</shortRevisionLength>
               <revisionOnScmFailure>unknown</revisionOnScmFailure>

@@ -39,7 +39,7 @@ jobs:
         with:
           init-shell: none
       - run: .ci/nightly ${{ matrix.step }}
-      - if: matrix.step == 'coverage_on_jdk_25'
+      - if: matrix.step == 'coverage'
         uses: actions/upload-artifact@v4
         with:
           name: coverage

@@ -8,10 +8,9 @@ import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
+import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import javax.management.JMException;
-import javax.management.ObjectName;
 
 /** Counts the bytes that the JVMs of a cluster allocate on their heaps. Each node creates one. */
 final class Allocations {
@@ -47,11 +46,8 @@ final class Allocations {
     return bytes;
   }
 
-  /** Includes threads that have ended. JDK 17 got this count in an update, so its API lacks it. */
-  private static long ofThisJvm() throws JMException {
-    return (Long)
-        ManagementFactory.getPlatformMBeanServer()
-            .getAttribute(
-                new ObjectName(ManagementFactory.THREAD_MXBEAN_NAME), "TotalThreadAllocatedBytes");
+  /** Includes threads that have ended. */
+  private static long ofThisJvm() {
+    return ManagementFactory.getPlatformMXBean(ThreadMXBean.class).getTotalThreadAllocatedBytes();
   }
 }

@@ -284,8 +284,9 @@ public final class Compute {
     public T get() throws InterruptedException, ExecutionException {
       try {
         return super.get();
-      } finally { // before Java 20, JShell stops the thread instead of interrupting it
+      } catch (InterruptedException e) {
         cancel(true);
+        throw e;
       }
     }
 

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion.VersionFlag;
+import com.networknt.schema.InputFormat;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.rankmesh.Mesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
@@ -162,9 +163,9 @@ class ApiTest extends HttpTest {
     ObjectNode schema = content.get(type).get("schema").deepCopy();
     schema.set("components", api.get("components"));
     assertThat(
-            JsonSchemaFactory.getInstance(VersionFlag.V202012)
-                .getSchema(schema)
-                .validate(json(response)))
+            SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
+                .getSchema(schema.toString())
+                .validate(response.body(), InputFormat.JSON))
         .as(response.body())
         .isEmpty();
   }

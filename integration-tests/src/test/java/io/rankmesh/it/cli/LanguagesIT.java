@@ -35,7 +35,7 @@ class LanguagesIT {
     Path app = directory.resolve("app.jar");
     compile(
         "org.jetbrains.kotlin.cli.jvm.K2JVMCompiler",
-        List.of("-no-stdlib", "-no-reflect", "-jvm-target", "17", "-d", app.toString()),
+        List.of("-no-stdlib", "-no-reflect", "-jvm-target", "25", "-d", app.toString()),
         "Values.kt");
     String module = "com.fasterxml.jackson.module.kotlin.KotlinModule";
     Files.writeString(settings(), "akka.serialization.jackson.jackson-modules += " + module);

@@ -36,7 +36,7 @@ class LauncherIT {
       assertThat(first.awaitExit()).isZero();
       assertThat(first.stderr().lines())
           .containsExactly(
-              "mesh: creating a class data archive for Java 17.0.99 (once for this build)");
+              "mesh: creating a class data archive for Java 25.0.99 (once for this build)");
     }
     try (Program second = sandbox.run("version")) {
       assertThat(second.awaitExit()).isZero();
@@ -80,8 +80,8 @@ class LauncherIT {
   void usesTheJavaOnThePathEvenIfThatIsAShim() throws Exception {
     Sandbox sandbox = Sandbox.distribution(directory);
     sandbox.archived();
-    sandbox.java("shims", "17.0.99", "echo shim");
-    sandbox.java("old/bin", "11.0.2", "echo old");
+    sandbox.java("shims", "25.0.99", "echo shim");
+    sandbox.java("old/bin", "21.0.2", "echo old");
 
     for (String javaHome : List.of("", directory.resolve("old").toString())) {
       try (Program program = sandbox.runWith(Map.of("JAVA_HOME", javaHome), "version")) {
@@ -111,7 +111,7 @@ class LauncherIT {
 
     try (Program program = sandbox.runWith(Map.of("JAVA_HOME", ""), "version")) {
       assertThat(program.awaitExit()).isEqualTo(1);
-      assertThat(program.stderr().text()).contains("Java 17 or later", "the PATH has 1.8.0");
+      assertThat(program.stderr().text()).contains("Java 25 or later", "the PATH has 1.8.0");
     }
   }
 

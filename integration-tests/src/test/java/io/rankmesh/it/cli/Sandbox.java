@@ -39,7 +39,7 @@ final class Sandbox {
       : >"$dist/mesh.jar"
       """;
 
-  private static final String VERSION = "17.0.99";
+  private static final String VERSION = "25.0.99";
 
   private final Path home;
   private final Path script;

@@ -82,11 +82,11 @@ public final class ConsumerProject {
         <artifactId>consumer</artifactId>
         <version>1</version>
         %s
-        <properties><maven.compiler.release>17</maven.compiler.release></properties>
+        <properties><maven.compiler.release>25</maven.compiler.release></properties>
         <build><plugins>
           <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
           <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
-          <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version></plugin>
+          <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version></plugin>
           <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
           %s
         </plugins></build>

@@ -27,7 +27,7 @@ public final class Distribution {
           "-Xshare:auto");
 
   private static final String MAIN = "io.rankmesh.cli.Main";
-  private static final int UNSAFE_WARNS_SINCE = 24;
+  private static final String ALLOW_UNSAFE = "--sun-misc-unsafe-memory-access=allow";
 
   private Distribution() {}
 
@@ -142,9 +142,7 @@ public final class Distribution {
   private static List<String> program(String classes, String mainClass, List<String> options) {
     List<String> command = new ArrayList<>();
     command.add(javaHome().resolve("bin/java").toString());
-    if (Runtime.version().feature() >= UNSAFE_WARNS_SINCE) {
-      command.add("--sun-misc-unsafe-memory-access=allow");
-    }
+    command.add(ALLOW_UNSAFE);
     command.addAll(archiveOptions());
     command.addAll(List.of("-Xlog:cds*=off", "-Xshare:auto"));
     command.addAll(timeouts());
@@ -163,9 +161,7 @@ public final class Distribution {
     command.add(javaHome().resolve("bin/java").toString());
     command.addAll(NODE_OPTIONS);
     command.addAll(quickStart());
-    if (Runtime.version().feature() >= UNSAFE_WARNS_SINCE) {
-      command.add("--sun-misc-unsafe-memory-access=allow");
-    }
+    command.add(ALLOW_UNSAFE);
     command.addAll(options);
     command.addAll(List.of("-cp", jar.toString(), MAIN));
     return command;

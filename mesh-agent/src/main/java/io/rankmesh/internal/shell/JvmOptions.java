@@ -68,7 +68,7 @@ public final class JvmOptions {
 
   private static String content(MatchResult file) {
     try {
-      return new String(Files.readAllBytes(Path.of(file.group(1))), NativeText.OF_PROCESSES)
+      return new String(Files.readAllBytes(Path.of(file.group(1))), NativeText.LOCALE)
           .replaceAll("(?m)^\\s*#.*|\\s#[^\"'\\n]*$", "")
           .replace('\n', ' ');
     } catch (IOException | InvalidPathException reportedByTheJvm) {

@@ -24,11 +24,8 @@ import java.util.List;
  * <em>portable</em> string for its bytes in UTF-8.
  */
 public final class NativeText {
-  private static final Charset LOCALE = Charset.forName(System.getProperty("sun.jnu.encoding"));
-
   /** The encoding in which the JDK passes arguments and variables to a process. */
-  static final Charset OF_PROCESSES =
-      Runtime.version().feature() > 17 ? LOCALE : Charset.defaultCharset();
+  static final Charset LOCALE = Charset.forName(System.getProperty("sun.jnu.encoding"));
 
   private NativeText() {}
 
@@ -67,7 +64,7 @@ public final class NativeText {
 
   /** Returns whether the JDK passes the right bytes of a native string to a process. */
   static boolean isPassedUnchanged(String text) {
-    return Arrays.equals(text.getBytes(OF_PROCESSES), bytes(text));
+    return Arrays.equals(text.getBytes(LOCALE), bytes(text));
   }
 
   static String decode(byte[] bytes, Charset charset) {

@@ -65,7 +65,7 @@ public final class ShellCommand {
       if (!NativeText.isPassedUnchanged(variable.getKey() + variable.getValue())) {
         throw new IOException(
             "the variable %s is not valid %s, the encoding of its host"
-                .formatted(variable.getKey(), NativeText.OF_PROCESSES));
+                .formatted(variable.getKey(), NativeText.LOCALE));
       }
       builder.environment().put(variable.getKey(), variable.getValue());
     }

@@ -63,7 +63,7 @@ public final class UserEnvironment {
     }
     byte[] bytes = Base64.getDecoder().decode(saved.toString());
     Map<String, String> variables = new HashMap<>();
-    for (String variable : new String(bytes, NativeText.OF_PROCESSES).split("\0", -1)) {
+    for (String variable : new String(bytes, NativeText.LOCALE).split("\0", -1)) {
       int equals = variable.indexOf('=');
       if (equals > 0 && !variable.startsWith(SAVED)) {
         variables.putIfAbsent(variable.substring(0, equals), variable.substring(equals + 1));

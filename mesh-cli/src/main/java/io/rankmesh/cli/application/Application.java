@@ -123,8 +123,8 @@ public record Application(List<Path> classPath, String mainClass) {
   }
 
   /**
-   * Calls the main method on the current thread, and throws what it throws. As Java 25 does, also
-   * accepts one that has no parameter, or is not static.
+   * Calls the main method on the current thread, and throws what it throws. As {@code java} does,
+   * also accepts one that has no parameter, or is not static.
    */
   public void callMain(List<String> arguments) throws Throwable {
     Class<?> type = Class.forName(mainClass, true, ClassLoader.getSystemClassLoader());

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** An application in one Java source file. */
 final class SourceFile {
   /** The oldest Java on which a host can run. */
-  private static final int OLDEST_JAVA = 17;
+  private static final int OLDEST_JAVA = 25;
 
   private SourceFile() {}
 

@@ -126,7 +126,7 @@ final class FullScreen implements AutoCloseable {
     Size size = terminal.getSize();
     int rows = Math.max(1, size.getRows());
     int columns = Math.max(1, size.getColumns());
-    display.resize(rows, columns);
+    display.resize(Size.of(columns, rows));
     List<AttributedString> lines = new ArrayList<>(); // mutable, because JLine's Display changes it
     view.lines(rows, columns).forEach(line -> lines.add(line.columnSubSequence(0, columns)));
     resize(lines, rows);

@@ -28,7 +28,7 @@ class SourceFileTest {
 
   @Test
   void compilesForTheOldestJavaOfAHost(@TempDir Path directory) throws IOException {
-    assertThat(release(directory, "class Job {}")).isEqualTo(17);
+    assertThat(release(directory, "class Job {}")).isEqualTo(25);
   }
 
   @Test

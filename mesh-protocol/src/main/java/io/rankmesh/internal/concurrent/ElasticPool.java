@@ -80,7 +80,7 @@ public final class ElasticPool extends RetryingPool {
 
     /** A thread that waits for a socket or a file is runnable, but in native code. */
     private boolean isWaiting() {
-      ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId());
+      ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.threadId());
       return info != null && (info.getThreadState() != Thread.State.RUNNABLE || info.isInNative());
     }
   }

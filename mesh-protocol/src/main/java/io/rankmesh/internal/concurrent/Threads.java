@@ -2,8 +2,6 @@ package io.rankmesh.internal.concurrent;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import java.security.AccessController;
-import java.security.PrivilegedAction;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -33,13 +31,8 @@ public final class Threads {
    * Creates a daemon thread that keeps no class loader, thread group or thread-local value of its
    * creator, so that it may outlive the application.
    */
-  @SuppressWarnings("removal")
   public static Thread daemon(String name, Runnable task) {
-    PrivilegedAction<Thread> create = () -> new Thread(rootGroup(), task, name, 0, false);
-    // Before Java 24, a new thread retains the class loaders of all methods on its creator's
-    // stack, unless it is created in doPrivileged.
-    Thread thread =
-        Runtime.version().feature() < 24 ? AccessController.doPrivileged(create) : create.run();
+    Thread thread = new Thread(rootGroup(), task, name, 0, false);
     thread.setDaemon(true);
     thread.setContextClassLoader(Threads.class.getClassLoader());
     return thread;

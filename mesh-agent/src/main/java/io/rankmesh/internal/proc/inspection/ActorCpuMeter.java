@@ -54,7 +54,7 @@ public final class ActorCpuMeter {
     cpuTimes = new HashMap<>();
     Map<ProcId, Double> cores = new HashMap<>();
     ActorThread.forEachThread((thread, last) -> {
-      long total = threads.getThreadCpuTime(thread.getId()); // -1 after its end
+      long total = threads.getThreadCpuTime(thread.threadId()); // -1 after its end
       cpuTimes.put(thread, total);
       long used = Math.max(0, total - earlier.getOrDefault(thread, 0L));
       sampledAt.ifPresent(since ->

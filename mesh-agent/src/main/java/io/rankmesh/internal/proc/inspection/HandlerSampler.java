@@ -34,7 +34,8 @@ final class HandlerSampler {
               .map(ActorThread::observe)
               .filter(observed -> observed.thread().isPresent())
               .toList();
-      long[] ids = running.stream().mapToLong(one -> one.thread().orElseThrow().getId()).toArray();
+      long[] ids =
+          running.stream().mapToLong(one -> one.thread().orElseThrow().threadId()).toArray();
       ThreadInfo[] threads =
           ManagementFactory.getThreadMXBean().getThreadInfo(ids, Integer.MAX_VALUE);
       for (int i = 0; i < threads.length; i++) {

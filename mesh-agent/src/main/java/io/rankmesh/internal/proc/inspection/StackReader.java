@@ -107,7 +107,7 @@ public final class StackReader {
           classesOfOthers.add(actor.messages());
         }
         Observation observed = actor.guard().thread().observe();
-        observed.thread().ifPresent(thread -> actorOn.put(thread.getId(), observed));
+        observed.thread().ifPresent(thread -> actorOn.put(thread.threadId(), observed));
         int messages = isRequested ? ActorCells.mailboxSize(Adapter.toClassic(actor.ref())) : 0;
         Seen seen = new Seen(actor, observed, rank, messages);
         if (isRequested) {
@@ -148,7 +148,7 @@ public final class StackReader {
   private void observe(BlockingTasks.Task task) {
     Observation observed = task.thread().observe();
     ActorId actor = task.thread().actor();
-    observed.thread().ifPresent(thread -> actorOn.put(thread.getId(), observed));
+    observed.thread().ifPresent(thread -> actorOn.put(thread.threadId(), observed));
     if (observed.isBusy() && actor.world().equals(world) && ranks.contains(rank(actor))) {
       Activity.Task described =
           new Activity.Task(

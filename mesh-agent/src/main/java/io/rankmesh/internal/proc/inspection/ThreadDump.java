@@ -51,7 +51,7 @@ final class ThreadDump {
     return observed
         .thread()
         .filter(thread -> observed.isCurrent())
-        .map(thread -> threads.get(thread.getId()));
+        .map(thread -> threads.get(thread.threadId()));
   }
 
   /** Returns the stack of an actor; empty if it is idle or has moved on. */

@@ -168,7 +168,7 @@ public final class ActorThread {
     since = System.nanoTime();
     ENTERED.get().last = this;
     Thread thread = Thread.currentThread();
-    threadId = thread.getId();
+    threadId = thread.threadId();
     inside.setRelease(thread);
   }
 

@@ -37,8 +37,8 @@ public record JvmCommand(
     String mainClass,
     List<String> options,
     Optional<Path> cdsArchive) {
-  /** First Java version that prints a warning about Akka's memory access. */
-  private static final int UNSAFE_WARNS_SINCE = 24;
+  /** Prevents a warning about Akka's use of {@code sun.misc.Unsafe}. */
+  private static final String ALLOW_UNSAFE = "--sun-misc-unsafe-memory-access=allow";
 
   private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w+GC\\b");
   private static final Pattern OF_COLLECTOR =
@@ -72,9 +72,7 @@ public record JvmCommand(
   public static JvmCommand ofThisJvm(
       List<Path> classPath, String mainClass, List<String> options, Optional<Path> cdsArchive) {
     List<String> all = new ArrayList<>();
-    if (Runtime.version().feature() >= UNSAFE_WARNS_SINCE) {
-      all.add("--sun-misc-unsafe-memory-access=allow");
-    }
+    all.add(ALLOW_UNSAFE);
     all.addAll(options);
     return new JvmCommand(
         Path.of(System.getProperty("java.home")),
@@ -209,9 +207,7 @@ public record JvmCommand(
    * fit.
    */
   private static List<String> archiveOptions(Path archive) {
-    // Measured on JDK 17 and 25 with archives for another JDK, jar or heap option, and with
-    // garbage. JDK 25 logs warnings and errors under the tags cds and cds+dynamic, JDK 17 under
-    // cds+dynamic. The star includes every other combination with the tag.
+    // The JVM complains under the tags cds and cds+dynamic. The star includes both.
     return List.of("-XX:SharedArchiveFile=" + archive, "-Xshare:auto", "-Xlog:cds*=off");
   }
 }

@@ -9,15 +9,10 @@ import java.util.function.Consumer;
 public record ProgressBar(PrintStream terminal) implements Consumer<TaskProgress> {
   private static final int WIDTH = 30;
 
-  /** Returns whether this JVM runs in a terminal. Java 22 to 24 have a Console even without one. */
-  @SuppressWarnings("SystemConsoleNull") // it is null up to Java 21, and from Java 25
+  /** Returns whether this JVM runs in a terminal. */
   public static boolean isOnTerminal() {
     Console console = System.console();
-    try {
-      return console != null && (boolean) Console.class.getMethod("isTerminal").invoke(console);
-    } catch (ReflectiveOperationException before22) {
-      return true;
-    }
+    return console != null && console.isTerminal();
   }
 
   @Override

@@ -7,9 +7,9 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -24,7 +24,6 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,9 +33,9 @@ import org.slf4j.LoggerFactory;
  * those that it has emptied, in the memory itself.
  *
  * <p>The writer deletes the file as it creates it, so nothing remains after a crash. The reader
- * opens it through the writer's descriptor in {@code /proc}, as UCX does. Each side is used and
- * closed only by the thread that has opened it, because an access during or after {@link #close}
- * would crash the JVM. Any other call throws IllegalStateException.
+ * opens it through the writer's descriptor in {@code /proc}, as UCX does. Each side belongs to the
+ * thread that has opened it, and so do its slots: they throw WrongThreadException on another
+ * thread, and IllegalStateException after {@link #close}.
  */
 final class SharedSlots implements AutoCloseable {
   static final int SLOT_BYTES = 512 << 10;
@@ -70,15 +69,15 @@ final class SharedSlots implements AutoCloseable {
   private final Semaphore limit;
   private final UUID id;
   private final FileChannel file;
+  private final Arena arena = Arena.ofConfined();
   private final ByteBuffer memory;
-  private @Nullable Thread owner = Thread.currentThread(); // null once closed
   private long position; // the number of slots that this side has filled or emptied
 
   private SharedSlots(Semaphore limit, UUID id, FileChannel file) throws IOException {
     this.limit = limit;
     this.id = id;
     this.file = file;
-    this.memory = file.map(FileChannel.MapMode.READ_WRITE, 0, FILE_BYTES);
+    this.memory = file.map(FileChannel.MapMode.READ_WRITE, 0, FILE_BYTES, arena).asByteBuffer();
   }
 
   /** Creates a ring to write to. Returns empty if the memory can't be had. */
@@ -204,44 +203,25 @@ final class SharedSlots implements AutoCloseable {
     return Optional.of(next());
   }
 
-  private ByteBuffer memory() {
-    if (!Thread.currentThread().equals(owner)) {
-      throw new IllegalStateException("this shared memory is closed, or belongs to " + owner);
-    }
-    return memory;
-  }
-
   private long emptied() {
-    return (long) LONGS.getAcquire(memory(), EMPTIED);
+    return (long) LONGS.getAcquire(memory, EMPTIED);
   }
 
   /** Returns the next slot. The reader calls this when the writer has announced one. */
   ByteBuffer next() {
-    return memory().slice(HEADER_BYTES + (int) (position++ % SLOTS) * SLOT_BYTES, SLOT_BYTES);
+    return memory.slice(HEADER_BYTES + (int) (position++ % SLOTS) * SLOT_BYTES, SLOT_BYTES);
   }
 
   /** Gives the slot that the reader has just emptied back to the writer. */
   void onEmptied() {
-    LONGS.setRelease(memory(), EMPTIED, position);
+    LONGS.setRelease(memory, EMPTIED, position);
   }
 
-  /**
-   * Unmaps the memory. Java 17 has no API for that, so this does what Akka's Artery, Netty and
-   * Lucene do. Where that fails, the garbage collector unmaps it later.
-   */
+  /** Unmaps the memory. */
   @Override
   public void close() {
-    ByteBuffer mapped = memory();
-    owner = null;
+    arena.close();
     Wire.close(file);
-    try {
-      Class<?> unsafe = Class.forName("sun.misc.Unsafe");
-      Field instance = unsafe.getDeclaredField("theUnsafe");
-      instance.setAccessible(true);
-      unsafe.getMethod("invokeCleaner", ByteBuffer.class).invoke(instance.get(null), mapped);
-    } catch (ReflectiveOperationException | RuntimeException e) {
-      LOG.debug("cannot unmap shared memory", e);
-    }
     limit.release();
   }
 }

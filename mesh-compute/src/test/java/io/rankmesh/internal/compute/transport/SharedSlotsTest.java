@@ -79,9 +79,11 @@ class SharedSlotsTest {
   void isUsedAndUnmappedOnlyByItsOwnThread() {
     SharedSlots ring = SharedSlots.create(directory).orElseThrow();
     try (ring) {
-      for (Runnable call : List.<Runnable>of(ring::next, ring::onEmptied, ring::close)) {
+      for (Runnable call :
+          List.<Runnable>of(() -> ring.next().get(), ring::onEmptied, ring::close)) {
         var ofOther = CompletableFuture.runAsync(call, task -> new Thread(task).start());
-        assertThatThrownBy(() -> Waiting.get(ofOther)).hasMessageContaining("belongs to");
+        assertThatThrownBy(() -> Waiting.get(ofOther))
+            .hasRootCauseInstanceOf(WrongThreadException.class);
       }
       assertThat(mappings(directory)).isOne();
     }
