@@ -27,6 +27,13 @@ import java.util.stream.Stream;
  */
 record PySpy(Path program) {
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  /**
+   * The file name of a frame that CPython puts below a constructor once it has optimized the call.
+   * Tracebacks omit it, and it would make equal stacks differ.
+   */
+  private static final String CONSTRUCTOR_SHIM = "__init__";
+
   private static final int ROOT = 0;
   private static final int WRITABLE_BY_ALL = 02;
 
@@ -173,6 +180,9 @@ record PySpy(Path program) {
       List<PythonThread.Frame> frames = new ArrayList<>();
       for (JsonNode frame : thread.path("frames")) {
         String file = frame.path("filename").asText();
+        if (file.equals(CONSTRUCTOR_SHIM)) {
+          continue;
+        }
         frames.add(
             new PythonThread.Frame(
                 frame.path("name").asText(),
