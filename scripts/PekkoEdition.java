@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  * <p>Usage: {@code java PekkoEdition.java CHECKOUT TARGET}. The target is replaced.
  */
 public final class PekkoEdition {
-  private static final String PEKKO = "1.7.1";
-  private static final String PEKKO_HTTP = "1.4.2";
+  private static final String PEKKO = "1.6.0";
+  private static final String PEKKO_HTTP = "1.3.0";
   private static final String PEKKO_MANAGEMENT = "1.2.1";
   private static final String PEKKO_JDBC = "1.1.1";
 
