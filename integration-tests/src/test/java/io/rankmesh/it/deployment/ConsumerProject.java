@@ -246,7 +246,7 @@ public final class ConsumerProject {
   }
 
   private Program start(String... arguments) {
-    List<String> command = new ArrayList<>(List.of(java()));
+    List<String> command = new ArrayList<>(List.of(java(), Distribution.ALLOW_UNSAFE));
     command.addAll(Distribution.quickStart());
     command.addAll(List.of(arguments));
     return Program.start(directory, Map.of(), command);

@@ -27,7 +27,7 @@ public final class Distribution {
           "-Xshare:auto");
 
   private static final String MAIN = "io.rankmesh.cli.Main";
-  private static final String ALLOW_UNSAFE = "--sun-misc-unsafe-memory-access=allow";
+  public static final String ALLOW_UNSAFE = "--sun-misc-unsafe-memory-access=allow";
 
   private Distribution() {}
 
