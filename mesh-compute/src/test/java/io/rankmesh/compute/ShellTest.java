@@ -195,7 +195,7 @@ public class ShellTest {
         "var order = RankLocal.of(rank -> java.util.Comparator.<Integer>comparingInt(x -> g(x)));",
         "var chain = RankLocal.of(rank -> new java.util.ArrayList<Object>());",
         "record Node(Object parent) {}",
-        "compute.execute(rank -> { Object node = 0; order.get(rank); for (int i = 0; i < 100_000; i++) chain.get(rank).add(node = new Node(node)); }).join()");
+        "compute.execute(rank -> { Object node = null; order.get(rank); for (int i = 0; i < 100_000; i++) chain.get(rank).add(node = new Node(node)); }).join()");
 
     LoggingTestKit.warn("lambda")
         .expect(system, () -> run("int g(int x) { return -x; }", "compute.run(rank -> 1).join()"));

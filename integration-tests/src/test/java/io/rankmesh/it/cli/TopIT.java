@@ -82,8 +82,8 @@ class TopIT {
       await(word);
       assertThat(screen()).doesNotContain("quit");
       assertThat(modes())
-          .as("application cursor keys, blinking, visible cursor, alternate screen")
-          .isEqualTo(Map.of("1", false, "12", false, "25", true, "1049", false));
+          .as("application cursor keys, blinking, visible cursor, alternate screen, held output")
+          .isEqualTo(Map.of("1", false, "12", false, "25", true, "1049", false, "2026", false));
       assertThat(written().lastIndexOf("\u001b>"))
           .as("numeric keypad")
           .isGreaterThan(written().lastIndexOf("\u001b="));

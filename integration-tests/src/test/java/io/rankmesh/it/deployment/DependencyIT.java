@@ -30,7 +30,7 @@ class DependencyIT {
       <parent>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-starter-parent</artifactId>
-        <version>4.2.0</version>
+        <version>4.2.1</version>
       </parent>
       """;
 
@@ -48,7 +48,7 @@ class DependencyIT {
       """
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
-        <version>3.6.0</version>
+        <version>3.6.2</version>
         <executions><execution>
           <goals><goal>shade</goal></goals>
           <configuration><transformers>
@@ -164,7 +164,7 @@ class DependencyIT {
   @Test
   @Tag("nightly")
   void runsFromASpringBootJar() throws Exception {
-    String starter = dependency("org.springframework.boot", "spring-boot-starter", "4.2.0");
+    String starter = dependency("org.springframework.boot", "spring-boot-starter", "4.2.1");
     String pom = BOOT_PARENT + documented(CHECKOUT, "2.8.5", "2.13", starter);
     ConsumerProject project = new ConsumerProject(CHECKOUT, directory, pom, BOOT_PLUGIN);
 

@@ -82,8 +82,7 @@ class SharedSlotsTest {
       for (Runnable call :
           List.<Runnable>of(() -> ring.next().get(), ring::onEmptied, ring::close)) {
         var ofOther = CompletableFuture.runAsync(call, task -> new Thread(task).start());
-        assertThatThrownBy(() -> Waiting.get(ofOther))
-            .hasRootCauseInstanceOf(WrongThreadException.class);
+        assertThatThrownBy(() -> Waiting.get(ofOther)).isInstanceOf(WrongThreadException.class);
       }
       assertThat(mappings(directory)).isOne();
     }
