@@ -102,7 +102,7 @@ class BackupTest {
           .extracting(WorldSnapshot::uid)
           .doesNotContainAnyElementsOf(before.worlds().stream().map(WorldSnapshot::uid).toList());
 
-      var unused = copy.admin().shutdown(); // waits for the old host
+      var _ = copy.admin().shutdown(); // waits for the old host
       Waiting.until(
           "the stop",
           () ->

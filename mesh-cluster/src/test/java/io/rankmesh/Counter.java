@@ -26,12 +26,11 @@ final class Counter {
   static Behavior<Message> create(SpawnContext where, Params params) {
     AtomicLong total = new AtomicLong(params.total());
     return Behaviors.receiveMessage(message -> {
-      if (message instanceof Add add) {
-        total.addAndGet(add.number());
-      } else if (message instanceof Total ask) {
-        ask.replyTo().tell(total.get());
-      } else if (message instanceof Where ask) {
-        ask.replyTo().tell(where.rank() + " is " + where.currentCast().orElseThrow().point());
+      switch (message) {
+        case Add add -> total.addAndGet(add.number());
+        case Total ask -> ask.replyTo().tell(total.get());
+        case Where ask ->
+            ask.replyTo().tell(where.rank() + " is " + where.currentCast().orElseThrow().point());
       }
       return Behaviors.same();
     });

@@ -111,7 +111,7 @@ class LostRanksTest {
         "replacement",
         () -> {
           casts.add("" + casts.size());
-          mesh.cast(new Echo.Remember(casts.get(casts.size() - 1)));
+          mesh.cast(new Echo.Remember(casts.getLast()));
           return !replaced.isEmpty();
         });
     casts.add("last");

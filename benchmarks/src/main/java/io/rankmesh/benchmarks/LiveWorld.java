@@ -142,16 +142,17 @@ final class LiveWorld {
 
   private void heed() {
     for (Effect effect : worlds.takeEffects(NOW)) {
-      if (effect instanceof Effect.SpawnProcs spawn) {
-        for (ProcIncarnation proc : spawn.procs().stream().toList()) {
-          incarnations[proc.id().rank().value()] = proc.incarnation();
+      switch (effect) {
+        case Effect.SpawnProcs spawn -> {
+          for (ProcIncarnation proc : spawn.procs().stream().toList()) {
+            incarnations[proc.id().rank().value()] = proc.incarnation();
+          }
         }
-      } else if (effect instanceof Effect.Publish publish) {
-        subscriber.apply(publish.delta()).changes().forEach(this::heed);
-      } else if (effect instanceof Effect.StartDeadline start) {
-        deadlines.add(start.deadline());
-      } else if (effect instanceof Effect.CancelDeadline cancel) {
-        deadlines.remove(cancel.deadline());
+        case Effect.Publish publish ->
+            subscriber.apply(publish.delta()).changes().forEach(this::heed);
+        case Effect.StartDeadline start -> deadlines.add(start.deadline());
+        case Effect.CancelDeadline cancel -> deadlines.remove(cancel.deadline());
+        default -> {}
       }
     }
   }

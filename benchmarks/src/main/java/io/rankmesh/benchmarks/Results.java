@@ -55,8 +55,7 @@ final class Results {
   void print(String title, List<Duration> durations) {
     List<Duration> sorted = durations.stream().sorted().toList();
     out.printf(
-        "| %s | %s | %s |%n",
-        title, text(sorted.get(sorted.size() / 2)), text(sorted.get(sorted.size() - 1)));
+        "| %s | %s | %s |%n", title, text(sorted.get(sorted.size() / 2)), text(sorted.getLast()));
   }
 
   /** Prints a row with a single value. */

@@ -247,19 +247,15 @@ class ArchitectureTest {
     slices().matching("io.rankmesh.internal.(**)").should().beFreeOfCycles().check(MAIN);
   }
 
-  /** Java 17 has no exhaustive switch over a sealed type. */
+  /** The compiler does not check that Akka's {@code ReceiveBuilder} covers a sealed type. */
   @ParameterizedTest
   @CsvSource({
     "system.SystemActor, internal.controlplane.ControlPlaneCommand",
-    "agent.ProcAgent, internal.proc.ProcAgentCommand",
-    "internal.proc.service.ServiceMember, internal.proc.ProcAgentCommand$ForService"
+    "agent.ProcAgent, internal.proc.ProcAgentCommand"
   })
   void handlesEveryCommand(String actor, String commands) {
     JavaClass handler = MAIN.get(ROOT + actor);
-    assertThat(
-            Stream.concat(
-                handler.getReferencedClassObjects().stream().map(literal -> literal.getValue()),
-                handler.getInstanceofChecks().stream().map(check -> check.getRawType())))
+    assertThat(handler.getReferencedClassObjects().stream().map(literal -> literal.getValue()))
         .map(JavaClass::getName)
         .containsAll(
             Stream.of(MAIN.get(ROOT + commands).reflect().getPermittedSubclasses())

@@ -416,14 +416,16 @@ public final class HostAgent {
       lastIgnoredAnnounce = again.epoch();
     }
     context.getLog().warn("host on {}: {} is ignored: {}", setup.node(), kind(message), why);
-    if (message instanceof HostMessage.SpawnProc spawn) {
-      Refusal refusal =
-          new Refusal("host on " + setup.node(), why, "leave it to the newer control plane");
-      spawn.replyTo().tell(new SpawnProcReply.Refused(spawn.procs().world(), refusal));
-    } else if (message instanceof HostMessage.StopWorld stop) {
-      stop.replyTo().tell(HostStopResult.ignored(setup.node(), why));
-    } else if (message instanceof HostMessage.Stop stop) {
-      stop.replyTo().tell(HostStopResult.ignored(setup.node(), why));
+    switch (message) {
+      case HostMessage.SpawnProc spawn -> {
+        Refusal refusal =
+            new Refusal("host on " + setup.node(), why, "leave it to the newer control plane");
+        spawn.replyTo().tell(new SpawnProcReply.Refused(spawn.procs().world(), refusal));
+      }
+      case HostMessage.StopWorld stop ->
+          stop.replyTo().tell(HostStopResult.ignored(setup.node(), why));
+      case HostMessage.Stop stop -> stop.replyTo().tell(HostStopResult.ignored(setup.node(), why));
+      default -> {}
     }
   }
 
@@ -432,59 +434,55 @@ public final class HostAgent {
   }
 
   private void handle(HostMessage message) {
-    if (message instanceof HostMessage.StopWorld stop) {
-      stopWorld(stop);
-    } else if (message instanceof HostMessage.Stop stop) {
-      lifecycle.stopRequested(stop.extent());
-      stops.stop(Optional.empty(), stop.gracePeriod(), stop.replyTo());
-    } else if (message instanceof HostMessage.SpawnProc spawn) {
-      ports.onSpawn(spawn);
-      children.spawn(spawn);
-    } else if (message instanceof HostMessage.AbandonOutput abandoned) {
-      output.abandon(abandoned.world(), abandoned.reader());
-    } else if (message instanceof HostMessage.TerminateProcs end) {
-      children.terminate(end);
-    } else if (message instanceof HostMessage.StopProcs stop) {
-      children.stopLocal(stop);
-    } else if (message instanceof HostMessage.StopProc stop) {
-      stop.agent()
-          .tell(
-              new ProcMessage.Stop(
-                  stop.epoch(),
-                  stop.incarnation(),
-                  stop.timeout(),
-                  stop.reason(),
-                  batcher.stopResults()));
-    } else if (message instanceof HostMessage.ProcReady ready) {
-      children.onReady(ready);
-    } else if (message instanceof HostMessage.Announce announce) {
-      lastPoll = Optional.of(announce);
-      announce(announce);
-    } else if (message instanceof HostMessage.ServicePlan plan && !lifecycle.isExiting()) {
-      children.services().follow(plan);
-    } else if (message instanceof HostMessage.FindPort find) {
-      find.replyTo().tell(ports.offer(find.world()));
-    } else if (message instanceof HostMessage.Refused refused) {
-      context.getLog().error("this host is not used: {}", refused.refusal());
-    } else if (message instanceof HostMessage.ListLinks list) {
-      Links.get(context.getSystem())
-          .report()
-          .thenAccept(links -> transport.send(list.replyTo(), links));
-    } else if (message instanceof HostMessage.ListProcs list) {
-      transport.send(
-          list.replyTo(), new HostProcs(setup.node(), setup.pid(), table.show(setup.now())));
-    } else if (message instanceof HostMessage.ReadOutput read) {
-      output.read(read);
-    } else if (message instanceof HostMessage.ReadStacks read) {
-      stacks.read(read);
-    } else if (message instanceof HostMessage.KillHungProc hung) {
-      children.stopper().killHung(hung.proc());
-    } else if (message instanceof HostMessage.ReadUsage read) {
-      usage.read(read, setup.now());
-    } else if (message instanceof HostMessage.WriteInput write) {
-      children.writeInput(write);
-    } else if (message instanceof HostMessage.SignalProcs signal) {
-      signals.send(signal);
+    switch (message) {
+      case HostMessage.StopWorld stop -> stopWorld(stop);
+      case HostMessage.Stop stop -> {
+        lifecycle.stopRequested(stop.extent());
+        stops.stop(Optional.empty(), stop.gracePeriod(), stop.replyTo());
+      }
+      case HostMessage.SpawnProc spawn -> {
+        ports.onSpawn(spawn);
+        children.spawn(spawn);
+      }
+      case HostMessage.AbandonOutput abandoned ->
+          output.abandon(abandoned.world(), abandoned.reader());
+      case HostMessage.TerminateProcs end -> children.terminate(end);
+      case HostMessage.StopProcs stop -> children.stopLocal(stop);
+      case HostMessage.StopProc stop ->
+          stop.agent()
+              .tell(
+                  new ProcMessage.Stop(
+                      stop.epoch(),
+                      stop.incarnation(),
+                      stop.timeout(),
+                      stop.reason(),
+                      batcher.stopResults()));
+      case HostMessage.ProcReady ready -> children.onReady(ready);
+      case HostMessage.Announce announce -> {
+        lastPoll = Optional.of(announce);
+        announce(announce);
+      }
+      case HostMessage.ServicePlan plan -> {
+        if (!lifecycle.isExiting()) {
+          children.services().follow(plan);
+        }
+      }
+      case HostMessage.FindPort find -> find.replyTo().tell(ports.offer(find.world()));
+      case HostMessage.Refused refused ->
+          context.getLog().error("this host is not used: {}", refused.refusal());
+      case HostMessage.ListLinks list ->
+          Links.get(context.getSystem())
+              .report()
+              .thenAccept(links -> transport.send(list.replyTo(), links));
+      case HostMessage.ListProcs list ->
+          transport.send(
+              list.replyTo(), new HostProcs(setup.node(), setup.pid(), table.show(setup.now())));
+      case HostMessage.ReadOutput read -> output.read(read);
+      case HostMessage.ReadStacks read -> stacks.read(read);
+      case HostMessage.KillHungProc hung -> children.stopper().killHung(hung.proc());
+      case HostMessage.ReadUsage read -> usage.read(read, setup.now());
+      case HostMessage.WriteInput write -> children.writeInput(write);
+      case HostMessage.SignalProcs signal -> signals.send(signal);
     }
   }
 

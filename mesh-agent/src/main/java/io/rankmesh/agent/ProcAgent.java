@@ -272,32 +272,28 @@ public final class ProcAgent {
 
   /** Dispatches a message. The cases follow the order of hyperactor's {@code proc_agent.rs}. */
   private Behavior<ProcAgentCommand> onReceived(ProcMessage message) {
-    if (message instanceof Configure request) {
-      onConfigure(request);
-    } else if (message instanceof MeshAgentMessage.Gspawn request) {
-      requests.onGspawn(request);
-    } else if (message instanceof MeshAgentMessage.StopActor request) {
-      actors.onStopActor(request);
-    } else if (message instanceof MeshAgentMessage.Status request) {
-      onStatus(request);
-    } else if (message instanceof ActorSupervisionEvent event) {
-      return onSupervisionEvent(event);
-    } else if (message instanceof ResourceMessage.CreateOrUpdate request) {
-      requests.onCreateOrUpdate(request);
-    } else if (message instanceof ResourceMessage.Stop request) {
-      requests.onStop(request);
-    } else if (message instanceof ResourceMessage.StopAll request) {
-      return stop.onStopAll(request);
-    } else if (message instanceof ResourceMessage.GetRankStatus request) {
-      member
-          .flatMap(it -> it.status(request.name()))
-          .ifPresentOrElse(request.replyTo()::tell, () -> requests.onGetRankStatus(request));
-    } else if (message instanceof ResourceMessage.GetState request) {
-      requests.onGetState(request);
-    } else if (message instanceof ResourceMessage.KeepaliveGetState request) {
-      requests.onKeepaliveGetState(request);
-    } else {
-      return onExtension(message);
+    switch (message) {
+      case Configure request -> onConfigure(request);
+      case MeshAgentMessage.Gspawn request -> requests.onGspawn(request);
+      case MeshAgentMessage.StopActor request -> actors.onStopActor(request);
+      case MeshAgentMessage.Status request -> onStatus(request);
+      case ActorSupervisionEvent event -> {
+        return onSupervisionEvent(event);
+      }
+      case ResourceMessage.CreateOrUpdate request -> requests.onCreateOrUpdate(request);
+      case ResourceMessage.Stop request -> requests.onStop(request);
+      case ResourceMessage.StopAll request -> {
+        return stop.onStopAll(request);
+      }
+      case ResourceMessage.GetRankStatus request ->
+          member
+              .flatMap(it -> it.status(request.name()))
+              .ifPresentOrElse(request.replyTo()::tell, () -> requests.onGetRankStatus(request));
+      case ResourceMessage.GetState request -> requests.onGetState(request);
+      case ResourceMessage.KeepaliveGetState request -> requests.onKeepaliveGetState(request);
+      default -> {
+        return onExtension(message);
+      }
     }
     return Behaviors.same();
   }
@@ -356,29 +352,26 @@ public final class ProcAgent {
 
   /** Handles the messages of the control plane and the host, and the queries of tools and peers. */
   private Behavior<ProcAgentCommand> onExtension(ProcMessage message) {
-    if (message instanceof ProcMessage.Stop request) {
-      return stop.onStop(request);
-    } else if (message instanceof ProcMessage.HandOver request) {
-      return stop.onHandOver(request);
-    } else if (message instanceof IntrospectMessage.Query query) {
-      onQuery(query);
-    } else if (message instanceof ProcMessage.Snapshot request) {
-      request.replyTo().tell(snapshot());
-    } else if (message instanceof ProcMessage.FindMember request) {
-      actors.onFindMember(request);
-    } else if (message instanceof IntrospectMessage.Links request) {
-      onLinks(request);
-    } else if (message instanceof IntrospectMessage.Stacks request) {
-      onStacks(request);
-    } else if (message instanceof IntrospectMessage.ReadUsage request) {
-      ProcMeter.sample(context.getSystem(), handle, context.getExecutionContext())
-          .thenAccept(request.replyTo()::tell);
-    } else if (message instanceof MailboxAdminMessage update && isObeyed(update)) {
-      messaging.addresses().on(update);
-    } else if (message instanceof ProcMessage.JoinAgain request && isObeyed(request)) {
-      onJoinAgain(request);
-    } else {
-      return Behaviors.unhandled();
+    switch (message) {
+      case ProcMessage.Stop request -> {
+        return stop.onStop(request);
+      }
+      case ProcMessage.HandOver request -> {
+        return stop.onHandOver(request);
+      }
+      case IntrospectMessage.Query query -> onQuery(query);
+      case ProcMessage.Snapshot request -> request.replyTo().tell(snapshot());
+      case ProcMessage.FindMember request -> actors.onFindMember(request);
+      case IntrospectMessage.Links request -> onLinks(request);
+      case IntrospectMessage.Stacks request -> onStacks(request);
+      case IntrospectMessage.ReadUsage request ->
+          ProcMeter.sample(context.getSystem(), handle, context.getExecutionContext())
+              .thenAccept(request.replyTo()::tell);
+      case MailboxAdminMessage update when isObeyed(update) -> messaging.addresses().on(update);
+      case ProcMessage.JoinAgain request when isObeyed(request) -> onJoinAgain(request);
+      default -> {
+        return Behaviors.unhandled();
+      }
     }
     return Behaviors.same();
   }

@@ -51,7 +51,7 @@ class ProgramArgumentsTest {
     List<CommandLine> commands =
         Main.line().parseArgs(words.toArray(String[]::new)).asCommandLineList();
     assertThat(commands).noneMatch(CommandLine::isUsageHelpRequested);
-    return commands.get(commands.size() - 1).getCommandSpec();
+    return commands.getLast().getCommandSpec();
   }
 
   @ParameterizedTest

@@ -58,7 +58,7 @@ class ChainedRanksTest {
     World world = Waiting.get(local.mesh().createWorld(spec));
     ActorMesh<Command> actors =
         Waiting.get(world.spawn("worker", Chained.TYPE, new Params(way, List.of(chain))));
-    var unused = actors.ask(Integer.class, Step::new).withTimeout(Waiting.LIMIT).gather();
+    var _ = actors.ask(Integer.class, Step::new).withTimeout(Waiting.LIMIT).gather();
   }
 
   private static WorldStacks stacks(WorldId world) {

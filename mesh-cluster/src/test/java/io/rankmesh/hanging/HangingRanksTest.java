@@ -70,7 +70,7 @@ class HangingRanksTest {
     World world = Waiting.get(local.mesh().createWorld(spec));
     ActorMesh<Command> actors =
         Waiting.get(world.spawn("worker", Hanging.TYPE, new Params(way, CULPRIT, file)));
-    var unused = actors.ask(Integer.class, Step::new).withTimeout(Waiting.LIMIT).gather();
+    var _ = actors.ask(Integer.class, Step::new).withTimeout(Waiting.LIMIT).gather();
     return actors;
   }
 
@@ -271,7 +271,7 @@ class HangingRanksTest {
     World world = Waiting.get(local.mesh().createWorld(two));
     ActorMesh<Command> actors =
         Waiting.get(world.spawn("worker", Hanging.TYPE, new Params(Way.LOOP, 1, "")));
-    var unused = actors.ask(Integer.class, Step::new).withTimeout(Waiting.LIMIT).gather();
+    var _ = actors.ask(Integer.class, Step::new).withTimeout(Waiting.LIMIT).gather();
 
     RankActivity first = first(Way.LOOP, RankSet.range(1, 2), actor -> actor.state() == State.BUSY);
 

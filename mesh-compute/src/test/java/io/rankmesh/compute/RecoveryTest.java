@@ -431,7 +431,7 @@ class RecoveryTest {
             rank.barrier();
             gate("written").complete(null);
             gate("taken").join();
-            var unused = rank.restore(Integer.class);
+            var _ = rank.restore(Integer.class);
           }
         };
     var first = compute().execute(function);

@@ -34,20 +34,22 @@ final class RankLog implements Consumer<RankOutput> {
    */
   @Override
   public void accept(RankOutput event) {
-    if (event instanceof RankOutput.Bytes some) {
-      hasExited = false;
-      decoders
-          .computeIfAbsent(some.stream(), stream -> decoder(some.proc(), stream))
-          .accept(some.bytes());
-    } else if (event instanceof RankOutput.End) {
-      hasExited = true;
-      decoders.values().forEach(LineDecoder::end);
-    } else if (event instanceof RankOutput.Lost missing) {
-      lost = Optional.of(missing);
-    } else if (event instanceof RankOutput.InHost local) {
-      throw new MeshException(
-          "proc %s: it runs inside the JVM of host %s, whose output it shares"
-              .formatted(local.proc(), local.node()));
+    switch (event) {
+      case RankOutput.Bytes some -> {
+        hasExited = false;
+        decoders
+            .computeIfAbsent(some.stream(), stream -> decoder(some.proc(), stream))
+            .accept(some.bytes());
+      }
+      case RankOutput.End _ -> {
+        hasExited = true;
+        decoders.values().forEach(LineDecoder::end);
+      }
+      case RankOutput.Lost missing -> lost = Optional.of(missing);
+      case RankOutput.InHost local ->
+          throw new MeshException(
+              "proc %s: it runs inside the JVM of host %s, whose output it shares"
+                  .formatted(local.proc(), local.node()));
     }
   }
 

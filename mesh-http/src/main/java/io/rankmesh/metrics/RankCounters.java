@@ -51,13 +51,13 @@ final class RankCounters {
     }
 
     void onChange(WorldEvent.Change change) {
-      if (change instanceof WorldEvent.ProcLost lost) {
-        cause(lost.health()).ifPresent(cause -> onExit(lost.proc(), cause));
-      } else if (change instanceof WorldEvent.ProcCompleted completed) {
-        onExit(completed.proc(), COMPLETED);
-      } else if (change instanceof WorldEvent.ProcJoined joined
-          && exited.remove(joined.proc()) != null) {
-        counters.merge(restarts(), 1.0, Double::sum);
+      switch (change) {
+        case WorldEvent.ProcLost lost ->
+            cause(lost.health()).ifPresent(cause -> onExit(lost.proc(), cause));
+        case WorldEvent.ProcCompleted completed -> onExit(completed.proc(), COMPLETED);
+        case WorldEvent.ProcJoined joined when exited.remove(joined.proc()) != null ->
+            counters.merge(restarts(), 1.0, Double::sum);
+        default -> {}
       }
     }
 
@@ -78,16 +78,14 @@ final class RankCounters {
   }
 
   synchronized void onEvent(WorldEvent event) {
-    if (event instanceof WorldEvent.Current current) {
-      onState(current.snapshot());
-    } else if (event instanceof WorldEvent.Created created) {
-      worlds.computeIfAbsent(created.world(), World::new);
-    } else if (event instanceof WorldEvent.Stopped stopped) {
-      worlds.remove(stopped.world());
-    } else if (event instanceof WorldEvent.Evicted evicted) {
-      worlds.remove(evicted.world());
-    } else if (event instanceof WorldEvent.Change change && worlds.containsKey(change.world())) {
-      worlds.get(change.world()).onChange(change);
+    switch (event) {
+      case WorldEvent.Current current -> onState(current.snapshot());
+      case WorldEvent.Created created -> worlds.computeIfAbsent(created.world(), World::new);
+      case WorldEvent.Stopped stopped -> worlds.remove(stopped.world());
+      case WorldEvent.Evicted evicted -> worlds.remove(evicted.world());
+      case WorldEvent.Change change when worlds.containsKey(change.world()) ->
+          worlds.get(change.world()).onChange(change);
+      default -> {}
     }
   }
 

@@ -164,7 +164,7 @@ class SecurityTest extends HttpTest {
       for (int i = 0; i <= settings("address = 0").maxConnections(); i++) {
         idle.add(connect());
       }
-      assertThat(idle.get(idle.size() - 1).getInputStream().read()).isEqualTo(-1);
+      assertThat(idle.getLast().getInputStream().read()).isEqualTo(-1);
       Socket first = idle.get(0);
       first
           .getOutputStream()

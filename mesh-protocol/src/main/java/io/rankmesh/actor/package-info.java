@@ -13,11 +13,10 @@
  *         Greet.class,
  *         Params.class,
  *         (spawn, params) ->
- *             Behaviors.receiveMessage(
- *                 greet -> {
- *                   greet.replyTo().tell(params.salutation() + " from rank " + spawn.rank());
- *                   return Behaviors.same();
- *                 }));
+ *             Behaviors.receiveMessage(greet -> {
+ *               greet.replyTo().tell(params.salutation() + " from rank " + spawn.rank());
+ *               return Behaviors.same();
+ *             }));
  * }</pre>
  */
 package io.rankmesh.actor;

@@ -102,7 +102,7 @@ public enum ErrorOrigin {
   }
 
   private static ErrorOrigin ofOutput(List<String> lines) {
-    String last = lines.isEmpty() ? "" : lines.get(lines.size() - 1);
+    String last = lines.isEmpty() ? "" : lines.getLast();
     return PEER_ERRNO.matcher(last).matches()
             || lines.stream().anyMatch(line -> PEER_IN_COLLECTIVE.matcher(line).find())
         ? PEER

@@ -201,9 +201,7 @@ public record RankFailure(
   /** Returns the error message, or else the last line of output. */
   private String evidence() {
     List<String> output = output();
-    return thrown
-        .map(StackTrace::error)
-        .orElse(output.isEmpty() ? "" : output.get(output.size() - 1));
+    return thrown.map(StackTrace::error).orElse(output.isEmpty() ? "" : output.getLast());
   }
 
   /** Returns text such as {@code train[3] was killed by signal 9}. */

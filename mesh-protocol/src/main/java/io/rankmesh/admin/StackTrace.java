@@ -138,7 +138,7 @@ public record StackTrace(String error, Optional<String> frame) {
     List<Throwable> chain =
         Stream.iterate(thrown, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES).toList();
     String error = oneLine(thrown);
-    String innermost = oneLine(chain.get(chain.size() - 1));
+    String innermost = oneLine(chain.getLast());
     return new StackTrace(
         error.contains(innermost) ? error : cut(error, MAX_ERROR / 2) + ", caused by " + innermost,
         chain.stream()

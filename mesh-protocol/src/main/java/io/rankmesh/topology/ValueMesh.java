@@ -52,7 +52,7 @@ public record ValueMesh<T>(@JsonValue List<Run<T>> runs) {
 
   /** Returns the number of ranks. */
   public int size() {
-    return runs.isEmpty() ? 0 : runs.get(runs.size() - 1).end();
+    return runs.isEmpty() ? 0 : runs.getLast().end();
   }
 
   /**
@@ -100,9 +100,9 @@ public record ValueMesh<T>(@JsonValue List<Run<T>> runs) {
    */
   public ValueMesh<T> with(ValueOverlay<T> overlay) {
     List<Run<T>> over = overlay.runs();
-    if (!over.isEmpty() && over.get(over.size() - 1).end() > size()) {
+    if (!over.isEmpty() && over.getLast().end() > size()) {
       throw new IllegalArgumentException(
-          "rank " + (over.get(over.size() - 1).end() - 1) + " is not in 0.." + (size() - 1));
+          "rank " + (over.getLast().end() - 1) + " is not in 0.." + (size() - 1));
     }
     return new ValueMesh<>(Runs.overlaid(runs, over));
   }

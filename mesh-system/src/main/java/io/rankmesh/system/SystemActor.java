@@ -40,6 +40,7 @@ import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.internal.wire.PayloadCodec;
+import io.rankmesh.protocol.system.HostReport;
 import io.rankmesh.protocol.system.SystemMessage;
 import java.util.List;
 import java.util.Optional;
@@ -92,7 +93,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>† The mesh itself does not send this message; only applications and tests do.
  *
- * <p>{@link Requests#onExtension} and {@link Reports#onExtension} list the messages that the
+ * <p>{@link Requests#onExtension} and {@link Reports#onReport} handle most of the messages that the
  * original does not have.
  */
 public final class SystemActor {
@@ -278,24 +279,20 @@ public final class SystemActor {
    * state that the reply shows is stored.
    */
   private Runnable dispatch(SystemMessage message) {
-    if (message instanceof SystemMessage.Join join) {
-      return reports.onJoin(join);
-    } else if (message instanceof SystemMessage.UpsertWorld upsert) {
-      return requests.onUpsertWorld(upsert);
-    } else if (message instanceof SystemMessage.Snapshot snapshot) {
-      return requests.onSnapshot(snapshot);
-    } else if (message instanceof SystemMessage.Stop stop) {
-      return requests.onStop(stop);
-    } else if (message instanceof SystemMessage.ReportSupervision report) {
-      return reports.onReportSupervision(report);
-    } else if (message instanceof SystemMessage.QuerySupervision query) {
-      return requests.onQuerySupervision(query);
-    } else if (message instanceof SystemMessage.ReportUnreachable report) {
-      return reports.onReportUnreachable(report);
-    } else if (message instanceof SystemMessage.Request request) {
-      return requests.onExtension(request);
-    }
-    return reports.onExtension(message);
+    return switch (message) {
+      case SystemMessage.Join join -> reports.onJoin(join);
+      case SystemMessage.UpsertWorld upsert -> requests.onUpsertWorld(upsert);
+      case SystemMessage.Snapshot snapshot -> requests.onSnapshot(snapshot);
+      case SystemMessage.Stop stop -> requests.onStop(stop);
+      case SystemMessage.ReportSupervision report -> reports.onReportSupervision(report);
+      case SystemMessage.QuerySupervision query -> requests.onQuerySupervision(query);
+      case SystemMessage.ReportUnreachable report -> reports.onReportUnreachable(report);
+      // hyperactor's system_actor.rs has none of the following.
+      case SystemMessage.Request request -> requests.onExtension(request);
+      case SystemMessage.JoinLocal join -> reports.onJoinLocal(join);
+      case SystemMessage.ReportCheckpoint report -> reports.onReportCheckpoint(report);
+      case HostReport report -> reports.onReport(report);
+    };
   }
 
   private Behavior<ControlPlaneCommand> onProcStopped(ProcStopped stopped) {

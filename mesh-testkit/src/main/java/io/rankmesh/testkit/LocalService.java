@@ -264,16 +264,17 @@ final class LocalService<M> {
 
     Behavior<SystemMessage> onMessage(SystemMessage message) {
       SystemSnapshot state = new SystemSnapshot(List.of(world()), List.of(), "test", 1);
-      if (message instanceof SystemMessage.Subscribe subscribe) {
-        WorldUpdate.Version version = new WorldUpdate.Version(1, ++revision);
-        subscribe.subscriber().tell(new WorldUpdate.State(version, state, false));
-        subscribe.subscriber().tell(new WorldUpdate.Bookmark(version, subscribe.request()));
-      } else if (message instanceof SystemMessage.Snapshot query) {
-        query.replyTo().tell(state);
-      } else if (message instanceof SystemMessage.Join join) {
-        join.replyTo().tell(new JoinReply.Joined(join.proc(), EPOCH));
-      } else if (message instanceof SystemMessage.ReportSupervision report) {
-        report.replyTo().tell(new Ack());
+      switch (message) {
+        case SystemMessage.Subscribe subscribe -> {
+          WorldUpdate.Version version = new WorldUpdate.Version(1, ++revision);
+          subscribe.subscriber().tell(new WorldUpdate.State(version, state, false));
+          subscribe.subscriber().tell(new WorldUpdate.Bookmark(version, subscribe.request()));
+        }
+        case SystemMessage.Snapshot query -> query.replyTo().tell(state);
+        case SystemMessage.Join join ->
+            join.replyTo().tell(new JoinReply.Joined(join.proc(), EPOCH));
+        case SystemMessage.ReportSupervision report -> report.replyTo().tell(new Ack());
+        default -> {}
       }
       return Behaviors.same();
     }

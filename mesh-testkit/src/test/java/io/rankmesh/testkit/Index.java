@@ -38,11 +38,13 @@ final class Index {
     Set<String> ids = new HashSet<>(database);
     ids.removeIf(id -> spawn.shape().rankOfKey(id) != spawn.rank());
     return Behaviors.receiveMessage(message -> {
-      if (message instanceof Put put) {
-        database.add(put.id());
-        put.replyTo().tell(ids.add(put.id()) ? StatusReply.ack() : StatusReply.error("duplicate"));
-      } else if (message instanceof Count count) {
-        count.replyTo().tell(ids.size());
+      switch (message) {
+        case Put put -> {
+          database.add(put.id());
+          put.replyTo()
+              .tell(ids.add(put.id()) ? StatusReply.ack() : StatusReply.error("duplicate"));
+        }
+        case Count count -> count.replyTo().tell(ids.size());
       }
       return Behaviors.same();
     });

@@ -36,7 +36,7 @@ final class Instance {
   }
 
   Entry lastAct() {
-    return acts.get(acts.size() - 1);
+    return acts.getLast();
   }
 
   /** Returns the facts of the instance from this time on. */

@@ -47,7 +47,7 @@ final class OutcomeRule implements Rule {
   }
 
   private static long last(List<Entry> entries) {
-    return entries.get(entries.size() - 1).nanos();
+    return entries.getLast().nanos();
   }
 
   /** The order holds across the incarnations of a rank. */

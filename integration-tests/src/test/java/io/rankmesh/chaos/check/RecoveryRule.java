@@ -87,7 +87,7 @@ final class RecoveryRule implements Rule {
   /** Checks that each rank with an actor receives messages by name and casts, and answers asks. */
   private static void judgeFlow(History history, Entry settled, Consumer<Violation> breach) {
     for (List<Instance> lives : history.lives().values()) {
-      Instance last = lives.get(lives.size() - 1);
+      Instance last = lives.getLast();
       String proc = last.life().proc();
       if (!proc.isEmpty() && Worlds.hasActors(ProcId.parse(proc).world())) {
         for (Fact.Route route : Fact.Route.values()) {

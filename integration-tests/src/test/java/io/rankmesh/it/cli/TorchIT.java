@@ -115,7 +115,7 @@ class TorchIT {
   private static String lastLine(Program training) {
     assertThat(training.awaitExit()).isZero();
     List<String> lines = training.stdout().lines();
-    return lines.get(lines.size() - 1).replaceFirst(".* \\| ", "");
+    return lines.getLast().replaceFirst(".* \\| ", "");
   }
 
   /** Returns the ranks of {@code train[0, 2-3] | line}, sorted, once for each time. */

@@ -62,7 +62,7 @@ class HangingJobIT {
 
   private static World startJob(WorldSpec spec) {
     World world = mesh.world(spec);
-    var unused = Compute.on(world).execute(HangingJobIT::train);
+    var _ = Compute.on(world).execute(HangingJobIT::train);
     return world;
   }
 

@@ -303,7 +303,7 @@ class PartitionsIT {
   private static List<Long> writers(Path file) {
     List<Long> writers = new ArrayList<>();
     for (long token : tokens(file)) {
-      if (writers.isEmpty() || writers.get(writers.size() - 1) != token) {
+      if (writers.isEmpty() || writers.getLast() != token) {
         writers.add(token);
       }
     }

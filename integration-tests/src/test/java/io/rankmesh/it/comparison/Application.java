@@ -132,7 +132,7 @@ abstract class Application {
 
   void stop() {
     while (!nodes.isEmpty()) {
-      ActorSystem<Void> node = nodes.remove(nodes.size() - 1);
+      ActorSystem<Void> node = nodes.removeLast();
       node.terminate();
       get(node.getWhenTerminated());
     }

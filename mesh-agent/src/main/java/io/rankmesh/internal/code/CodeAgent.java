@@ -141,12 +141,11 @@ public final class CodeAgent {
   }
 
   private Behavior<Command> onMessage(CodeMessage message) {
-    if (message instanceof CodeMessage.Read read) {
-      read.replyTo().tell(piece(read));
-    } else if (message instanceof CodeMessage.Keep keep) {
-      onKeep(keep);
-    } else if (message instanceof CodeMessage.FindKeepers find) {
-      find.replyTo().tell(new CodeMessage.Keepers(keepers.get()));
+    switch (message) {
+      case CodeMessage.Read read -> read.replyTo().tell(piece(read));
+      case CodeMessage.Keep keep -> onKeep(keep);
+      case CodeMessage.FindKeepers find ->
+          find.replyTo().tell(new CodeMessage.Keepers(keepers.get()));
     }
     return Behaviors.same();
   }

@@ -155,16 +155,13 @@ public final class ControlPlaneBatcher {
   }
 
   private Behavior<Command> onForward(SystemMessage message) {
-    if (message instanceof Join join) {
-      return onJoin(join);
-    } else if (message instanceof HostReport.ProcStarted started) {
-      return onProcStarted(started);
-    } else if (message instanceof HostReport.ProcExited exited) {
-      return onProcExited(exited);
-    } else if (message instanceof HostReport.ProcsExited exited) {
-      return onProcsExited(exited);
-    }
-    return forward(message);
+    return switch (message) {
+      case Join join -> onJoin(join);
+      case HostReport.ProcStarted started -> onProcStarted(started);
+      case HostReport.ProcExited exited -> onProcExited(exited);
+      case HostReport.ProcsExited exited -> onProcsExited(exited);
+      default -> forward(message);
+    };
   }
 
   private Behavior<Command> forward(SystemMessage message) {
@@ -264,13 +261,17 @@ public final class ControlPlaneBatcher {
         continue;
       }
       setup.controlPlane().tell(message);
-      if (message instanceof Join one) {
-        joining.remove(one.proc()); // the control plane replies to the proc directly
-      } else if (message instanceof JoinLocal) {
-        timers.startSingleTimer(JoinsPending.class, new JoinsPending(), JOIN_TIMEOUT);
-      } else if (message instanceof HostReport.ProcsStopped) {
-        unacknowledged++;
-        timers.startSingleTimer(AckTimeout.class, new AckTimeout(), ACK_TIMEOUT);
+      switch (message) {
+        case Join one -> {
+          joining.remove(one.proc()); // the control plane replies to the proc directly
+        }
+        case JoinLocal _ ->
+            timers.startSingleTimer(JoinsPending.class, new JoinsPending(), JOIN_TIMEOUT);
+        case HostReport.ProcsStopped _ -> {
+          unacknowledged++;
+          timers.startSingleTimer(AckTimeout.class, new AckTimeout(), ACK_TIMEOUT);
+        }
+        default -> {}
       }
     }
     if (!messages.isEmpty() && !timers.isTimerActive(PauseExpired.class)) {

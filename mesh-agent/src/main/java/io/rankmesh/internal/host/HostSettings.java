@@ -85,7 +85,7 @@ public record HostSettings(
 
   /** Returns the command that runs {@code mainClass} as a proc. */
   JvmCommand jvmCommand(List<Path> classPath, String mainClass) {
-    // If the file is missing, JDK 17 does not use its own default archive either.
+    // If the file is missing, the JVM does not use its own default archive either.
     return JvmCommand.ofThisJvm(
         classPath, mainClass, jvmOptions, sharedArchive.filter(HostSettings::isUsable));
   }

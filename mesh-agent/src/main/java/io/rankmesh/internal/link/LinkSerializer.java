@@ -182,26 +182,31 @@ public final class LinkSerializer extends SerializerWithStringManifest
   }
 
   private static void write(Chunk chunk, WireBuffer out) {
-    if (chunk instanceof Whole whole) {
-      boolean hasAttachments = !whole.attachments().isEmpty();
-      write(whole.head(), WHOLE + (hasAttachments ? HAS_ATTACHMENTS : 0), out);
-      out.bytes(whole.bytes());
-      if (hasAttachments) {
-        out.list(whole.attachments(), out::bytes);
+    switch (chunk) {
+      case Whole whole -> {
+        boolean hasAttachments = !whole.attachments().isEmpty();
+        write(whole.head(), WHOLE + (hasAttachments ? HAS_ATTACHMENTS : 0), out);
+        out.bytes(whole.bytes());
+        if (hasAttachments) {
+          out.list(whole.attachments(), out::bytes);
+        }
       }
-    } else if (chunk instanceof Announcement announcement) {
-      write(announcement.head(), ANNOUNCEMENT, out);
-      out.number(announcement.size());
-      out.number(announcement.arrays());
-    } else if (chunk instanceof Name name) {
-      out.octet(NAME);
-      out.number(name.destination());
-      write(name.target(), out);
-    } else if (chunk instanceof Fragment fragment) {
-      out.octet(FRAGMENT);
-      out.number(fragment.message());
-      out.number(fragment.arrayLength());
-      out.bytes(fragment.bytes());
+      case Announcement announcement -> {
+        write(announcement.head(), ANNOUNCEMENT, out);
+        out.number(announcement.size());
+        out.number(announcement.arrays());
+      }
+      case Name name -> {
+        out.octet(NAME);
+        out.number(name.destination());
+        write(name.target(), out);
+      }
+      case Fragment fragment -> {
+        out.octet(FRAGMENT);
+        out.number(fragment.message());
+        out.number(fragment.arrayLength());
+        out.bytes(fragment.bytes());
+      }
     }
   }
 
@@ -401,37 +406,45 @@ public final class LinkSerializer extends SerializerWithStringManifest
    * FailureCause.Unrecognized}.
    */
   private static void write(FailureCause reason, int errorMax, WireBuffer out) {
-    if (reason instanceof NoSuchName missing) {
-      out.octet(NO_SUCH_NAME);
-      out.text(missing.name().toString());
-    } else if (reason instanceof OwnerTimedOut timedOut) {
-      out.octet(OWNER_TIMED_OUT);
-      out.text(timedOut.actor().toString());
-      out.number(timedOut.timeout().toMillis());
-    } else if (reason instanceof StaleIncarnation stale) {
-      out.octet(STALE_INCARNATION);
-      out.number(stale.current().number());
-      out.fixed(stale.current().nodeUid());
-    } else if (reason instanceof CannotDeserialize bytes) {
-      out.octet(CANNOT_DESERIALIZE);
-      out.text(cut(bytes.error(), errorMax));
-    } else if (reason instanceof TooLarge size) {
-      out.octet(TOO_LARGE);
-      out.number(size.sizeBytes());
-      out.number(size.heapBytes());
-    } else if (reason instanceof ProcLost lost) {
-      out.octet(PROC_LOST);
-      out.text(lost.proc().toString());
-      out.text(cut(lost.how(), errorMax));
-      out.octet(lost.isPlanned() ? 1 : 0);
-    } else if (reason instanceof NodeRemoved removed) {
-      out.octet(NODE_REMOVED);
-      out.text(removed.node());
-    } else if (reason instanceof FailureCause.ActorTerminated ended) {
-      out.octet(ACTOR_TERMINATED);
-      out.text(cut(ended.how(), errorMax));
-    } else {
-      out.octet(OTHER);
+    switch (reason) {
+      case NoSuchName missing -> {
+        out.octet(NO_SUCH_NAME);
+        out.text(missing.name().toString());
+      }
+      case OwnerTimedOut timedOut -> {
+        out.octet(OWNER_TIMED_OUT);
+        out.text(timedOut.actor().toString());
+        out.number(timedOut.timeout().toMillis());
+      }
+      case StaleIncarnation stale -> {
+        out.octet(STALE_INCARNATION);
+        out.number(stale.current().number());
+        out.fixed(stale.current().nodeUid());
+      }
+      case CannotDeserialize bytes -> {
+        out.octet(CANNOT_DESERIALIZE);
+        out.text(cut(bytes.error(), errorMax));
+      }
+      case TooLarge size -> {
+        out.octet(TOO_LARGE);
+        out.number(size.sizeBytes());
+        out.number(size.heapBytes());
+      }
+      case ProcLost lost -> {
+        out.octet(PROC_LOST);
+        out.text(lost.proc().toString());
+        out.text(cut(lost.how(), errorMax));
+        out.octet(lost.isPlanned() ? 1 : 0);
+      }
+      case NodeRemoved removed -> {
+        out.octet(NODE_REMOVED);
+        out.text(removed.node());
+      }
+      case FailureCause.ActorTerminated ended -> {
+        out.octet(ACTOR_TERMINATED);
+        out.text(cut(ended.how(), errorMax));
+      }
+      default -> out.octet(OTHER);
     }
   }
 

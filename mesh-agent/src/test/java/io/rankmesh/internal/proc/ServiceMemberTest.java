@@ -492,7 +492,7 @@ class ServiceMemberTest {
         Preparation.of(
             at -> {
               writers.add(new Writer());
-              return writers.get(writers.size() - 1);
+              return writers.getLast();
             },
             STEP);
     ServiceSpec<Object> service =

@@ -61,7 +61,7 @@ final class MainClasses implements AutoCloseable {
    */
   void check(String name) throws IOException {
     try {
-      var unused = Class.forName(name, false, loader).getMethods();
+      var _ = Class.forName(name, false, loader).getMethods();
     } catch (ClassNotFoundException e) {
       List<String> found = findAll();
       String choice =

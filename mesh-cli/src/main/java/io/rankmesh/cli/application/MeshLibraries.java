@@ -103,7 +103,7 @@ final class MeshLibraries {
     byFileName(file)
         .filter(named -> libraries.stream().noneMatch(other -> named.name().equals(other.name())))
         .ifPresent(libraries::add);
-    return libraries;
+    return List.copyOf(libraries);
   }
 
   private static boolean isPom(ZipEntry entry) {

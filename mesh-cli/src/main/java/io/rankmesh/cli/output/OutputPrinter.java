@@ -126,14 +126,12 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
     if (isClosed) {
       return;
     }
-    if (output instanceof RankOutput.Bytes bytes) {
-      onBytes(new Source(bytes.proc(), bytes.incarnation(), bytes.stream()), bytes.bytes());
-    } else if (output instanceof RankOutput.End end) {
-      onEnd(new Source(end.proc(), end.incarnation(), end.stream()));
-    } else if (output instanceof RankOutput.Lost lost) {
-      onLost(lost);
-    } else if (output instanceof RankOutput.InHost inHost) {
-      onInHost(inHost);
+    switch (output) {
+      case RankOutput.Bytes bytes ->
+          onBytes(new Source(bytes.proc(), bytes.incarnation(), bytes.stream()), bytes.bytes());
+      case RankOutput.End end -> onEnd(new Source(end.proc(), end.incarnation(), end.stream()));
+      case RankOutput.Lost lost -> onLost(lost);
+      case RankOutput.InHost inHost -> onInHost(inHost);
     }
   }
 

@@ -144,18 +144,14 @@ final class RankFailures {
   }
 
   synchronized void onEvent(WorldEvent event) {
-    if (event instanceof WorldEvent.ProcJoined started) {
-      onJoined(started.proc());
-    } else if (event instanceof WorldEvent.ProcLost loss && !loss.health().isStoppedOnRequest()) {
-      onLost(loss);
-    } else if (event instanceof WorldEvent.ProcCompleted done) {
-      completed.add(done.proc());
-    } else if (event instanceof WorldEvent.Live) {
-      causes = WorldProblems.none();
-    } else if (event instanceof WorldEvent.Completed) {
-      exitCode.complete(0);
-    } else if (event instanceof WorldEvent.WithCauses verdict) {
-      onVerdict(verdict);
+    switch (event) {
+      case WorldEvent.ProcJoined started -> onJoined(started.proc());
+      case WorldEvent.ProcLost loss when !loss.health().isStoppedOnRequest() -> onLost(loss);
+      case WorldEvent.ProcCompleted done -> completed.add(done.proc());
+      case WorldEvent.Live _ -> causes = WorldProblems.none();
+      case WorldEvent.Completed _ -> exitCode.complete(0);
+      case WorldEvent.WithCauses verdict -> onVerdict(verdict);
+      default -> {}
     }
   }
 

@@ -85,7 +85,7 @@ public final class Attachment {
                 .thenAccept(conflict ->
                     conflict.ifPresent(
                         why -> result.completeExceptionally(new MeshException(why))));
-    var unused = comparison.get(); // fails result if the protocol versions conflict
+    var _ = comparison.get(); // fails result if the protocol versions conflict
     return ControlPlaneClient.ping(system, contact, timeout)
         .thenCompose(reply -> comparison.get())
         .thenRun(onReply);

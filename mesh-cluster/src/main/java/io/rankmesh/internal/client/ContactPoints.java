@@ -119,18 +119,17 @@ final class ContactPoints {
 
   private Behavior<Command> on(
       Command message, ActorContext<Command> context, ActorRef<ContactList.Contacts> lists) {
-    if (message instanceof Identified identified) {
-      ActorIdentity reply = identified.reply();
-      hasReplied.add(reply.correlationId());
-      isSilent &= !reply.correlationId().equals(current);
-    } else if (message instanceof Listed listed) {
-      onContacts(listed.contacts(), context);
-    } else if (message instanceof Discovered discovered) {
-      add(discovered.nodes(), context);
-    } else if (message instanceof Refresh) {
-      onRefresh(context, lists);
-    } else if (message instanceof Forward forward) {
-      NodeActors.receptionist(context.getSystem(), contact(context)).tell(forward.message());
+    switch (message) {
+      case Identified identified -> {
+        ActorIdentity reply = identified.reply();
+        hasReplied.add(reply.correlationId());
+        isSilent &= !reply.correlationId().equals(current);
+      }
+      case Listed listed -> onContacts(listed.contacts(), context);
+      case Discovered discovered -> add(discovered.nodes(), context);
+      case Refresh _ -> onRefresh(context, lists);
+      case Forward forward ->
+          NodeActors.receptionist(context.getSystem(), contact(context)).tell(forward.message());
     }
     return Behaviors.same();
   }

@@ -162,18 +162,17 @@ public final class WorldSubscription {
   }
 
   private Behavior<Command> onNotification(Notification notification) {
-    if (notification instanceof WorldUpdate update) {
-      return onUpdate(update);
-    } else if (notification instanceof ReplyInTransit) {
-      return onProgress();
-    } else if (notification instanceof Unavailable notice) {
-      return onUnavailable(notice);
-    } else if (notification instanceof MeshShutDown) {
-      return onShutdown();
-    } else if (notification instanceof ForRecorder message) {
-      listener.recorder().ifPresent(recorder -> recorder.tell(message));
-    }
-    return Behaviors.same();
+    return switch (notification) {
+      case WorldUpdate update -> onUpdate(update);
+      case ReplyInTransit _ -> onProgress();
+      case Unavailable notice -> onUnavailable(notice);
+      case Notification.ReplyReturned _ -> Behaviors.same();
+      case MeshShutDown _ -> onShutdown();
+      case ForRecorder message -> {
+        listener.recorder().ifPresent(recorder -> recorder.tell(message));
+        yield Behaviors.same();
+      }
+    };
   }
 
   private Behavior<Command> renew() {

@@ -185,21 +185,26 @@ final class WorldWaiter<S, T> {
     S state = source.latest().apply((S) known);
     judged = Optional.of(state);
     Verdict<T> verdict = goal.judge(state, WallClock.now());
-    if (verdict instanceof Verdict.Reached<T> reached) {
-      result.complete(reached.result());
-      return Behaviors.stopped();
-    } else if (verdict instanceof Verdict.Failed<T> failed) {
-      return fail(failed.error());
-    } else if (verdict instanceof Verdict.Failing<T> doomed) {
-      if (failing.isEmpty()) {
-        timers.startSingleTimer(new ReportsOverdue(), settings.lateReportTimeout());
+    switch (verdict) {
+      case Verdict.Reached<T> reached -> {
+        result.complete(reached.result());
+        return Behaviors.stopped();
       }
-      failing = Optional.of(doomed.error());
-    } else if (verdict instanceof Verdict.Pending<T> pending) {
-      if (progress.filter(before -> !before.equals(pending.progress())).isPresent()) {
-        restartIdleDeadline();
+      case Verdict.Failed<T> failed -> {
+        return fail(failed.error());
       }
-      progress = Optional.of(pending.progress());
+      case Verdict.Failing<T> doomed -> {
+        if (failing.isEmpty()) {
+          timers.startSingleTimer(new ReportsOverdue(), settings.lateReportTimeout());
+        }
+        failing = Optional.of(doomed.error());
+      }
+      case Verdict.Pending<T> pending -> {
+        if (progress.filter(before -> !before.equals(pending.progress())).isPresent()) {
+          restartIdleDeadline();
+        }
+        progress = Optional.of(pending.progress());
+      }
     }
     return expired.isPresent() ? fail(goal.timedOut(expired.get(), state)) : Behaviors.same();
   }

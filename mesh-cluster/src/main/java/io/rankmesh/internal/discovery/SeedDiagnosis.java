@@ -273,7 +273,7 @@ public final class SeedDiagnosis {
     if (causes.stream().anyMatch(e -> e instanceof EOFException || e instanceof SocketException)) {
       return CLOSED;
     }
-    String message = String.valueOf(causes.get(causes.size() - 1).getMessage());
+    String message = String.valueOf(causes.getLast().getMessage());
     return message.contains("Received fatal alert")
         ? REFUSED
         : "but the TLS connection failed: " + message;

@@ -276,7 +276,7 @@ public final class DowningActor extends AbstractActorWithTimers {
     var call = new WaitingNode(cluster.selfAddress().toString());
     Consumer<String> send = node -> system.actorSelection(node + path).tell(call, caller);
     missing.stream().map(ClusterView::address).forEach(send);
-    var unused = seeds.get().thenAccept(nodes -> nodes.forEach(send)); // the next call retries
+    var _ = seeds.get().thenAccept(nodes -> nodes.forEach(send)); // the next call retries
   }
 
   /**

@@ -124,7 +124,7 @@ public final class LocalNodes implements AutoCloseable {
     List<ActorSystem<?>> controlPlane = withRole(MeshRoles.SYSTEM);
     if (!controlPlane.isEmpty()) {
       // The oldest of several nodes reports the end of the mesh only after the others have left.
-      shutDown(Mesh.get(controlPlane.get(controlPlane.size() - 1)), work);
+      shutDown(Mesh.get(controlPlane.getLast()), work);
     }
     try {
       // The oldest node would wait in vain to hand the control plane over to one of these.

@@ -47,6 +47,6 @@ final class Receptionist {
       Scheduler scheduler) {
     var reply =
         Background.fromAkka(AskPattern.ask(controlPlane, request, REPLY_TIMEOUT, scheduler));
-    var unused = reply.thenAccept(proc::tell); // after a timeout, the proc has retried
+    var _ = reply.thenAccept(proc::tell); // after a timeout, the proc has retried
   }
 }

@@ -51,7 +51,7 @@ public final class NodeRevisions {
   public static void start(ActorSystem<?> system) {
     Behavior<Compare> behavior =
         Behaviors.receiveMessage(request -> {
-          var unused = compareAll(system, request).thenAccept(request.replyTo()::tell);
+          var _ = compareAll(system, request).thenAccept(request.replyTo()::tell);
           return Behaviors.same();
         });
     system.systemActorOf(behavior, NAME, MeshProps.AGENT);

@@ -339,13 +339,12 @@ final class OutputReceiver {
   }
 
   private void onEvent(WorldEvent event) {
-    if (event instanceof WorldEvent.ProcJoined joined) {
-      onJoined(joined);
-    } else if (event instanceof WorldEvent.ProcUnreachable silent) {
-      onSilent(silent.proc(), Health.UNREACHABLE);
-    } else if (event instanceof WorldEvent.ProcLost lost
-        && lost.health() instanceof ProcHealth.Expired) {
-      onSilent(lost.proc(), Health.REMOVED);
+    switch (event) {
+      case WorldEvent.ProcJoined joined -> onJoined(joined);
+      case WorldEvent.ProcUnreachable silent -> onSilent(silent.proc(), Health.UNREACHABLE);
+      case WorldEvent.ProcLost lost when lost.health() instanceof ProcHealth.Expired ->
+          onSilent(lost.proc(), Health.REMOVED);
+      default -> {}
     }
     mustSearch |= !(event instanceof WorldEvent.ActorFailed);
     if (scope.world().isPresent() && isEndOfWorld(event)) {

@@ -125,32 +125,34 @@ final class MeshHistory {
   }
 
   HistoryReply answer(HistoryQuery query) {
-    if (query instanceof HistoryQuery.AllFinished) {
-      return new HistoryReply.Finished(
-          archive
-              .entries()
-              .map(entry -> entry.world().summary())
-              .sorted(Comparator.comparing(FinishedWorld::finishedAt).reversed())
-              .toList());
-    } else if (query instanceof HistoryQuery.OneFinished one) {
-      return new HistoryReply.Finished(
-          archive.find(one.world(), one.id()).map(Archive.Entry::world).stream().toList());
-    } else if (query instanceof HistoryQuery.AllUsage all) {
-      return new HistoryReply.Usages(
-          existing.keySet().stream()
-              .filter(world -> all.worlds().isEmpty() || all.worlds().contains(world))
-              .map(world -> requireNonNull(existing.get(world)).history().usage())
-              .toList());
-    } else if (query instanceof HistoryQuery.OneUsage one) {
-      return answer(
-          one.world(),
-          one.id(),
-          (history, shape) -> new HistoryReply.Usages(List.of(history.usage())));
-    }
-    HistoryQuery.Timeline timeline = (HistoryQuery.Timeline) query;
-    SliceName ranks = timeline.ranks();
-    return answer(
-        ranks.world(), timeline.id(), (history, shape) -> timeline(history, shape, ranks));
+    return switch (query) {
+      case HistoryQuery.AllFinished _ ->
+          new HistoryReply.Finished(
+              archive
+                  .entries()
+                  .map(entry -> entry.world().summary())
+                  .sorted(Comparator.comparing(FinishedWorld::finishedAt).reversed())
+                  .toList());
+      case HistoryQuery.OneFinished one ->
+          new HistoryReply.Finished(
+              archive.find(one.world(), one.id()).map(Archive.Entry::world).stream().toList());
+      case HistoryQuery.AllUsage all ->
+          new HistoryReply.Usages(
+              existing.keySet().stream()
+                  .filter(world -> all.worlds().isEmpty() || all.worlds().contains(world))
+                  .map(world -> requireNonNull(existing.get(world)).history().usage())
+                  .toList());
+      case HistoryQuery.OneUsage one ->
+          answer(
+              one.world(),
+              one.id(),
+              (history, shape) -> new HistoryReply.Usages(List.of(history.usage())));
+      case HistoryQuery.Timeline timeline ->
+          answer(
+              timeline.ranks().world(),
+              timeline.id(),
+              (history, shape) -> timeline(history, shape, timeline.ranks()));
+    };
   }
 
   private HistoryReply answer(

@@ -111,15 +111,17 @@ final class Recorder {
   }
 
   private Behavior<Command> onForwarded(ForRecorder message) {
-    if (message instanceof LastState last) {
-      history.recordLastState(WallClock.now(), last);
-    } else if (message instanceof ReportResult result) {
-      history.jobEnded(WallClock.now(), result.world().name(), result.failure());
-    } else if (message instanceof MarkFailed request) {
-      history.markFailed(request.id(), request.cause());
-    } else if (message instanceof ReadHistory request
-        && !replies.confirmIfInTransit(request.replyTo())) {
-      replies.send(request.replyTo(), history.answer(request.query()));
+    switch (message) {
+      case LastState last -> history.recordLastState(WallClock.now(), last);
+      case ReportResult result ->
+          history.jobEnded(WallClock.now(), result.world().name(), result.failure());
+      case MarkFailed request -> history.markFailed(request.id(), request.cause());
+      case ReadHistory request -> {
+        if (!replies.confirmIfInTransit(request.replyTo())) {
+          replies.send(request.replyTo(), history.answer(request.query()));
+        }
+      }
+      default -> {}
     }
     return Behaviors.same();
   }

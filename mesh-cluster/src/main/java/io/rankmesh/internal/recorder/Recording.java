@@ -73,20 +73,18 @@ final class Recording {
 
   void record(Instant at, WorldEvent.Change event) {
     history.record(at, event);
-    if (event instanceof WorldEvent.Created created) {
-      shape = created.shape();
-    } else if (event instanceof WorldEvent.Live) {
-      transition(at, new WorldStatus.Live(), WorldProblems.none());
-    } else if (event instanceof WorldEvent.Degraded) {
-      transition(at, new WorldStatus.Degraded(), WorldProblems.none());
-    } else if (event instanceof WorldEvent.Unhealthy unhealthy) {
-      transition(at, new WorldStatus.Unhealthy(at), unhealthy.causes());
-    } else if (event instanceof WorldEvent.CausesChanged changed) {
-      causes = changed.causes();
-    } else if (event instanceof WorldEvent.Completed) {
-      transition(at, new WorldStatus.Completed(), WorldProblems.none());
-    } else if (event instanceof WorldEvent.Failed failed) {
-      transition(at, new WorldStatus.Failed(), failed.causes());
+    switch (event) {
+      case WorldEvent.Created created -> shape = created.shape();
+      case WorldEvent.Live _ -> transition(at, new WorldStatus.Live(), WorldProblems.none());
+      case WorldEvent.Degraded _ ->
+          transition(at, new WorldStatus.Degraded(), WorldProblems.none());
+      case WorldEvent.Unhealthy unhealthy ->
+          transition(at, new WorldStatus.Unhealthy(at), unhealthy.causes());
+      case WorldEvent.CausesChanged changed -> causes = changed.causes();
+      case WorldEvent.Completed _ ->
+          transition(at, new WorldStatus.Completed(), WorldProblems.none());
+      case WorldEvent.Failed failed -> transition(at, new WorldStatus.Failed(), failed.causes());
+      default -> {}
     }
   }
 

@@ -132,7 +132,7 @@ final class MeshSupervision implements WorldDirectory.Owner {
         givenUp = Optional.of(proc);
       }
     }
-    return news;
+    return List.copyOf(news);
   }
 
   /**
@@ -285,6 +285,6 @@ final class MeshSupervision implements WorldDirectory.Owner {
   }
 
   private Instant lastFailureAt() {
-    return failures.isEmpty() ? Instant.EPOCH : failures.get(failures.size() - 1).at();
+    return failures.isEmpty() ? Instant.EPOCH : failures.getLast().at();
   }
 }

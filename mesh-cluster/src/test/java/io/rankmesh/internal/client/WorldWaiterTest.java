@@ -61,11 +61,11 @@ class WorldWaiterTest {
 
   private CompletableFuture<String> read() {
     reads.add(new CompletableFuture<>());
-    return reads.get(reads.size() - 1);
+    return reads.getLast();
   }
 
   private void reply(String state) {
-    assertThat(reads.get(reads.size() - 1).complete(state)).as("a read is in progress").isTrue();
+    assertThat(reads.getLast().complete(state)).as("a read is in progress").isTrue();
   }
 
   @Test

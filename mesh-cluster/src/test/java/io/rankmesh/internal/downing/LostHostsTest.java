@@ -381,7 +381,7 @@ class LostHostsTest {
     List<T> received = new ArrayList<>();
     do {
       received.add(probe.receiveMessage());
-    } while (!isLast.test(received.get(received.size() - 1)));
+    } while (!isLast.test(received.getLast()));
     return received;
   }
 

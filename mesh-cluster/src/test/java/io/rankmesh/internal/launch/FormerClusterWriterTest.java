@@ -61,6 +61,6 @@ class FormerClusterWriterTest {
                     ConfigFactory.empty()
                         .withValue("mesh.store.directory", store)
                         .withFallback(ConfigFactory.defaultApplication()))));
-    return Cluster.get(kits.get(kits.size() - 1).system());
+    return Cluster.get(kits.getLast().system());
   }
 }

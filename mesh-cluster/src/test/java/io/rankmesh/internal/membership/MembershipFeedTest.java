@@ -292,7 +292,7 @@ class MembershipFeedTest {
     List<MembershipEvent> received = new ArrayList<>();
     do {
       received.add(events.receiveMessage());
-    } while (!isLast.test(received.get(received.size() - 1)));
+    } while (!isLast.test(received.getLast()));
     return received;
   }
 }

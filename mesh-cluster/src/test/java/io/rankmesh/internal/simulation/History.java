@@ -508,7 +508,7 @@ final class History {
   private void addNodes(int count) {
     for (int added = 0; added < count; added++) {
       nodes.add(new Machine(true, mesh.isEmbedded, address("node"), nodes, 0));
-      mesh.machines.add(nodes.get(nodes.size() - 1));
+      mesh.machines.add(nodes.getLast());
     }
     nodes.forEach(it -> it.size = nodes.size());
   }

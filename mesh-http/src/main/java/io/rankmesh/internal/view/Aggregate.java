@@ -48,6 +48,6 @@ public record Aggregate(double total, double min, double median, double max, int
         values[0],
         (values[last / 2] + values[(last + 1) / 2]) / 2,
         values[last],
-        ascending.get(ascending.size() - 1).ranks().stream().findFirst().orElseThrow());
+        ascending.getLast().ranks().stream().findFirst().orElseThrow());
   }
 }

@@ -208,7 +208,7 @@ public final class OverviewText {
     if (shown < count) {
       lines.add("and " + Words.count(count - shown, "more finished world"));
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   /** Renders finished worlds of the same name; empty if there are none. */

@@ -91,7 +91,7 @@ record ProblemsText(ZoneId zone) {
     first
         .followed()
         .forEach(later -> lines.add(group(later.proc().world(), later.ranks(), later.cause())));
-    return lines;
+    return List.copyOf(lines);
   }
 
   private static String group(WorldId world, RankSet ranks, String cause) {

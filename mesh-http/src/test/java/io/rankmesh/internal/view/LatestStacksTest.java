@@ -34,7 +34,7 @@ class LatestStacksTest {
       new LatestStacks(
           id -> {
             requests.add(new CompletableFuture<>());
-            return requests.get(requests.size() - 1);
+            return requests.getLast();
           },
           Duration.ofDays(1),
           () -> now);

@@ -126,18 +126,16 @@ public record WorldDiff(CachedWorld before, CachedWorld after, RankSet ranks) {
       return areSame ? Optional.empty() : Optional.of(new WorldEvent.CausesChanged(id, causes));
     } else if (status.getClass() == before.status().getClass()) {
       return Optional.empty();
-    } else if (status instanceof WorldStatus.Live) {
-      return Optional.of(new WorldEvent.Live(id));
-    } else if (status instanceof WorldStatus.Degraded) {
-      return Optional.of(new WorldEvent.Degraded(id, causes));
-    } else if (status instanceof WorldStatus.Updating) {
-      return Optional.of(new WorldEvent.Updating(id));
-    } else if (status instanceof WorldStatus.Completed) {
-      return Optional.of(new WorldEvent.Completed(id));
-    } else if (status instanceof WorldStatus.Failed) {
-      return Optional.of(new WorldEvent.Failed(id, causes));
     }
-    return Optional.of(new WorldEvent.Unhealthy(id, causes));
+    return Optional.of(
+        switch (status) {
+          case WorldStatus.Live _ -> new WorldEvent.Live(id);
+          case WorldStatus.Degraded _ -> new WorldEvent.Degraded(id, causes);
+          case WorldStatus.Updating _ -> new WorldEvent.Updating(id);
+          case WorldStatus.Completed _ -> new WorldEvent.Completed(id);
+          case WorldStatus.Failed _ -> new WorldEvent.Failed(id, causes);
+          default -> new WorldEvent.Unhealthy(id, causes);
+        });
   }
 
   private Change endEvent(TerminationCause cause) {

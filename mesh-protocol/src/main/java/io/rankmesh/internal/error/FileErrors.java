@@ -43,17 +43,13 @@ public final class FileErrors {
   }
 
   private static String reasonOfType(IOException error) {
-    if (error instanceof AccessDeniedException) {
-      return "Permission denied";
-    } else if (error instanceof NoSuchFileException) {
-      return "No such file or directory";
-    } else if (error instanceof FileAlreadyExistsException) {
-      return "File exists";
-    } else if (error instanceof NotDirectoryException) {
-      return "Not a directory";
-    } else if (error instanceof DirectoryNotEmptyException) {
-      return "Directory not empty";
-    }
-    return error.getClass().getName();
+    return switch (error) {
+      case AccessDeniedException _ -> "Permission denied";
+      case NoSuchFileException _ -> "No such file or directory";
+      case FileAlreadyExistsException _ -> "File exists";
+      case NotDirectoryException _ -> "Not a directory";
+      case DirectoryNotEmptyException _ -> "Directory not empty";
+      default -> error.getClass().getName();
+    };
   }
 }

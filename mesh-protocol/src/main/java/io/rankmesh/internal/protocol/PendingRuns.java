@@ -56,7 +56,7 @@ public final class PendingRuns {
   /** Adds ranks to the last entry of a list if they continue it, and otherwise as a new entry. */
   public static void append(List<PendingRanks> runs, PendingRanks more) {
     if (!runs.isEmpty()) {
-      PendingRanks last = runs.get(runs.size() - 1);
+      PendingRanks last = runs.getLast();
       int first = last.first().rank().value();
       if (last.at(first + last.count(), more.count()).equals(more)) {
         runs.set(runs.size() - 1, last.at(first, last.count() + more.count()));

@@ -92,66 +92,65 @@ public final class EffectRunner {
   }
 
   private void run(Effect effect) {
-    if (effect instanceof Effect.SpawnProcs spawn) {
-      spawn(spawn);
-    } else if (effect instanceof Effect.FindPort find) {
-      this.<FindPortReply>ask(find, reply -> new HostMessage.FindPort(epoch, find.world(), reply));
-    } else if (effect instanceof Effect.PlanServices plan) {
-      setup
-          .transport()
-          .send(
-              host(plan.host()),
-              new HostMessage.ServicePlan(
-                  epoch, plan.number(), plan.arriving(), plan.obsolete(), plan.ready()));
-    } else if (effect instanceof Effect.RefuseHost refuse) {
-      context.getLog().error("{}", refuse.refusal());
-      host(refuse.host()).tell(new HostMessage.Refused(epoch, refuse.refusal()));
-    } else if (effect instanceof Effect.TerminateProcs end) {
-      // The reply is only an acknowledgement. The host reports each exit separately.
-      this.<Ack>ask(end, reply -> new HostMessage.TerminateProcs(epoch, end.procs(), reply));
-    } else if (effect instanceof Effect.StopProc stop) {
-      stopProc(stop);
-    } else if (effect instanceof Effect.StopLocalProcs stop) {
-      host(stop.host())
-          .tell(new HostMessage.StopProcs(epoch, stop.procs(), stop.timeout(), REASON));
-    } else if (effect instanceof Effect.AbandonOutput output) {
-      host(output.host())
-          .tell(new HostMessage.AbandonOutput(epoch, output.world(), output.reader()));
-    } else if (effect instanceof Effect.StopWorldOnHost stop) {
-      this.<HostStopResult>ask(
-          stop,
-          reply ->
-              new HostMessage.StopWorld(
-                  epoch,
-                  stop.world(),
-                  stop.newestIncarnation(),
-                  stop.gracePeriod(),
-                  REASON,
-                  reply));
-    } else if (effect instanceof Effect.StopHost stop) {
-      this.<HostStopResult>ask(
-          stop,
-          reply -> new HostMessage.Stop(epoch, stop.extent(), stop.gracePeriod(), REASON, reply));
-    } else if (effect instanceof Effect.StartDeadline start) {
-      timers.startSingleTimer(start.deadline(), new DeadlineExpired(start), start.after());
-    } else if (effect instanceof Effect.CancelDeadline cancel) {
-      timers.cancel(cancel.deadline());
-    } else if (effect instanceof Effect.AwaitCreator creator) {
-      subscriptions.await(resolver.resolveActorRef(creator.subscriber().reference()));
-    } else if (effect instanceof Effect.Reply reply) {
-      reply.caller().accept(reply.report());
-    } else if (effect instanceof Effect.Publish publish) {
-      subscriptions.publish(publish);
-    } else if (effect instanceof Effect.Archive archive) {
-      subscriptions.tellRecorders(archive.last());
-    } else if (effect instanceof Effect.NotifyProcs notify) {
-      notify.recipients().forEach(to -> setup.transport().send(proc(to), notify.message()));
-    } else if (effect instanceof Effect.DownNode down) {
-      setup.membership().down(down.node());
-    } else if (effect instanceof Effect.TerminateSystem) {
-      context.getLog().info("system: everything has stopped; the control plane is shutting down");
-      subscriptions.onShutdown();
-      hasTerminated = true;
+    switch (effect) {
+      case Effect.SpawnProcs spawn -> spawn(spawn);
+      case Effect.FindPort find ->
+          this.<FindPortReply>ask(
+              find, reply -> new HostMessage.FindPort(epoch, find.world(), reply));
+      case Effect.PlanServices plan ->
+          setup
+              .transport()
+              .send(
+                  host(plan.host()),
+                  new HostMessage.ServicePlan(
+                      epoch, plan.number(), plan.arriving(), plan.obsolete(), plan.ready()));
+      case Effect.RefuseHost refuse -> {
+        context.getLog().error("{}", refuse.refusal());
+        host(refuse.host()).tell(new HostMessage.Refused(epoch, refuse.refusal()));
+      }
+      case Effect.TerminateProcs end -> {
+        // The reply is only an acknowledgement. The host reports each exit separately.
+        this.<Ack>ask(end, reply -> new HostMessage.TerminateProcs(epoch, end.procs(), reply));
+      }
+      case Effect.StopProc stop -> stopProc(stop);
+      case Effect.StopLocalProcs stop ->
+          host(stop.host())
+              .tell(new HostMessage.StopProcs(epoch, stop.procs(), stop.timeout(), REASON));
+      case Effect.AbandonOutput output ->
+          host(output.host())
+              .tell(new HostMessage.AbandonOutput(epoch, output.world(), output.reader()));
+      case Effect.StopWorldOnHost stop ->
+          this.<HostStopResult>ask(
+              stop,
+              reply ->
+                  new HostMessage.StopWorld(
+                      epoch,
+                      stop.world(),
+                      stop.newestIncarnation(),
+                      stop.gracePeriod(),
+                      REASON,
+                      reply));
+      case Effect.StopHost stop ->
+          this.<HostStopResult>ask(
+              stop,
+              reply ->
+                  new HostMessage.Stop(epoch, stop.extent(), stop.gracePeriod(), REASON, reply));
+      case Effect.StartDeadline start ->
+          timers.startSingleTimer(start.deadline(), new DeadlineExpired(start), start.after());
+      case Effect.CancelDeadline cancel -> timers.cancel(cancel.deadline());
+      case Effect.AwaitCreator creator ->
+          subscriptions.await(resolver.resolveActorRef(creator.subscriber().reference()));
+      case Effect.Reply reply -> reply.caller().accept(reply.report());
+      case Effect.Publish publish -> subscriptions.publish(publish);
+      case Effect.Archive archive -> subscriptions.tellRecorders(archive.last());
+      case Effect.NotifyProcs notify ->
+          notify.recipients().forEach(to -> setup.transport().send(proc(to), notify.message()));
+      case Effect.DownNode down -> setup.membership().down(down.node());
+      case Effect.TerminateSystem _ -> {
+        context.getLog().info("system: everything has stopped; the control plane is shutting down");
+        subscriptions.onShutdown();
+        hasTerminated = true;
+      }
     }
   }
 

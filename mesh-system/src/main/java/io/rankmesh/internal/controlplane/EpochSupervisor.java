@@ -133,14 +133,12 @@ public final class EpochSupervisor {
    * differs.
    */
   private static Object content(SystemMessage message) {
-    if (message instanceof HostReport.AckRequested acknowledged) {
-      return acknowledged.report();
-    } else if (message instanceof SystemMessage.ReportSupervision report) {
-      return report.state();
-    } else if (message instanceof SystemMessage.Join join) {
-      return List.of(join.proc(), join.incarnation());
-    }
-    return message;
+    return switch (message) {
+      case HostReport.AckRequested acknowledged -> acknowledged.report();
+      case SystemMessage.ReportSupervision report -> report.state();
+      case SystemMessage.Join join -> List.of(join.proc(), join.incarnation());
+      default -> message;
+    };
   }
 
   private Behavior<Command> onFailed() {

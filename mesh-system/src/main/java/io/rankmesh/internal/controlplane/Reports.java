@@ -81,57 +81,53 @@ public final class Reports {
     return NO_REPLY;
   }
 
-  /**
-   * Handles batched joins, checkpoints and {@link HostReport}s, which hyperactor's {@code
-   * system_actor.rs} does not have.
-   */
-  public Runnable onExtension(SystemMessage message) {
-    if (message instanceof SystemMessage.JoinLocal join) {
-      return onJoinLocal(join);
-    } else if (message instanceof SystemMessage.ReportCheckpoint report) {
-      worlds.procs().checkpointed(report.proc(), report.checkpoint());
-      return NO_REPLY;
-    }
-    return onReport((HostReport) message);
+  public Runnable onReportCheckpoint(SystemMessage.ReportCheckpoint report) {
+    worlds.procs().checkpointed(report.proc(), report.checkpoint());
+    return NO_REPLY;
   }
 
-  private Runnable onReport(HostReport report) {
+  public Runnable onReport(HostReport report) {
     Instant now = setup.now();
     Supervision procs = worlds.procs();
-    if (report instanceof HostReport.ProcLoading one) {
-      procs.loading(one.proc(), one.incarnation(), one.progress());
-    } else if (report instanceof HostReport.ProcStarted one) {
-      procs.started(one.proc(), one.incarnation(), one.hostNode(), one.pid());
-      if (one.mustRejoin()) {
-        worlds.mustRejoin(one.proc(), one.incarnation());
+    switch (report) {
+      case HostReport.ProcLoading one ->
+          procs.loading(one.proc(), one.incarnation(), one.progress());
+      case HostReport.ProcStarted one -> {
+        procs.started(one.proc(), one.incarnation(), one.hostNode(), one.pid());
+        if (one.mustRejoin()) {
+          worlds.mustRejoin(one.proc(), one.incarnation());
+        }
       }
-    } else if (report instanceof HostReport.ProcsStarted many) {
-      many.procs().stream()
-          .forEach(p -> procs.started(p.id(), p.incarnation(), many.hostNode(), many.pid()));
-    } else if (report instanceof HostReport.ProcResponsiveness one) {
-      procs.responsiveness(one.proc(), one.incarnation(), one.isResponsive(), now);
-    } else if (report instanceof HostReport.ProcWarning one) {
-      procs.warning(one.proc(), one.incarnation(), one.warning());
-    } else if (report instanceof HostReport.ProcExited one) {
-      procs.exited(one.proc(), one.incarnation(), one.exit(), now);
-    } else if (report instanceof HostReport.ProcsExited many) {
-      many.procs().stream().forEach(p -> procs.exited(p.id(), p.incarnation(), many.exit(), now));
-    } else if (report instanceof HostReport.AckRequested important) {
-      onReport(important.report());
-      return () -> important.replyTo().tell(new Ack());
-    } else if (report instanceof HostReport.Leaving leaving) {
-      return worlds.hosts().reportsLeaving(leaving.node())
-          ? () -> leaving.replyTo().tell(new Ack())
-          : NO_REPLY;
-    } else if (report instanceof HostReport.AboutToLeave leaving) {
-      return worlds.hosts().aboutToLeave(leaving.node())
-          ? () -> leaving.replyTo().tell(new Ack())
-          : NO_REPLY;
-    } else if (report instanceof HostReport.ProcsStopped stopped) {
-      stopped.each().forEach(worlds::procStopped);
-      return () -> stopped.replyTo().tell(new Ack());
-    } else {
-      throw new IllegalArgumentException("no handler for " + report);
+      case HostReport.ProcsStarted many ->
+          many.procs().stream()
+              .forEach(p -> procs.started(p.id(), p.incarnation(), many.hostNode(), many.pid()));
+      case HostReport.ProcResponsiveness one ->
+          procs.responsiveness(one.proc(), one.incarnation(), one.isResponsive(), now);
+      case HostReport.ProcWarning one ->
+          procs.warning(one.proc(), one.incarnation(), one.warning());
+      case HostReport.ProcExited one ->
+          procs.exited(one.proc(), one.incarnation(), one.exit(), now);
+      case HostReport.ProcsExited many ->
+          many.procs().stream()
+              .forEach(p -> procs.exited(p.id(), p.incarnation(), many.exit(), now));
+      case HostReport.AckRequested important -> {
+        onReport(important.report());
+        return () -> important.replyTo().tell(new Ack());
+      }
+      case HostReport.Leaving leaving -> {
+        return worlds.hosts().reportsLeaving(leaving.node())
+            ? () -> leaving.replyTo().tell(new Ack())
+            : NO_REPLY;
+      }
+      case HostReport.AboutToLeave leaving -> {
+        return worlds.hosts().aboutToLeave(leaving.node())
+            ? () -> leaving.replyTo().tell(new Ack())
+            : NO_REPLY;
+      }
+      case HostReport.ProcsStopped stopped -> {
+        stopped.each().forEach(worlds::procStopped);
+        return () -> stopped.replyTo().tell(new Ack());
+      }
     }
     return NO_REPLY;
   }
@@ -154,7 +150,7 @@ public final class Reports {
   }
 
   /** Joins each proc as if it had sent its own request, and replies to the host. */
-  private Runnable onJoinLocal(SystemMessage.JoinLocal join) {
+  public Runnable onJoinLocal(SystemMessage.JoinLocal join) {
     List<Integer> joined = new ArrayList<>();
     SortedMap<Integer, Refusal> refused = new TreeMap<>();
     for (ProcIncarnation proc : join.procs().stream().toList()) {
@@ -189,13 +185,14 @@ public final class Reports {
 
   public void onHostReplied(ControlPlaneCommand.HostReplied replied) {
     Effect.HostRequest request = replied.request();
-    if (request instanceof Effect.FindPort find) {
-      worlds.procs().portReplied(find, (FindPortReply) replied.reply(), setup.now());
-    } else if (request instanceof Effect.StopRequest stop) {
-      worlds.hosts().stopped(stop, (HostStopResult) replied.reply(), setup.now());
-    } else if (request instanceof Effect.SpawnProcs spawn
-        && replied.reply() instanceof SpawnProcReply.Refused refused) {
-      worlds.procs().refused(spawn.procs(), refused.refusal(), setup.now());
+    switch (request) {
+      case Effect.FindPort find ->
+          worlds.procs().portReplied(find, (FindPortReply) replied.reply(), setup.now());
+      case Effect.StopRequest stop ->
+          worlds.hosts().stopped(stop, (HostStopResult) replied.reply(), setup.now());
+      case Effect.SpawnProcs spawn when replied.reply() instanceof SpawnProcReply.Refused refused ->
+          worlds.procs().refused(spawn.procs(), refused.refusal(), setup.now());
+      default -> {}
     }
   }
 
@@ -222,26 +219,25 @@ public final class Reports {
 
   /** Passes a cluster event to the core. */
   public static void apply(MembershipEvent event, Worlds worlds, Instant now) {
-    if (event instanceof MembershipEvent.HostJoining joining) {
-      worlds.hosts().expect(joining.node());
-      worlds.services().moves().postpone();
-    } else if (event instanceof MembershipEvent.HostUp up) {
-      worlds.hosts().expect(up.node());
-      worlds.services().expect(up.node());
-      worlds.services().moves().postpone();
-      worlds.hosts().hasVersion(up.node(), up.version());
-    } else if (event instanceof MembershipEvent.NodeLeaving leaving) {
-      worlds.hosts().leaving(leaving.node());
-    } else if (event instanceof MembershipEvent.Nodes all) {
-      worlds.hosts().present(all.nodes(), now);
-    } else if (event instanceof MembershipEvent.NodeUnreachable unreachable) {
-      worlds.hosts().unreachable(unreachable.node(), now);
-    } else if (event instanceof MembershipEvent.NodeReachable reachable) {
-      worlds.hosts().reachable(reachable.node(), now);
-    } else if (event instanceof MembershipEvent.LocalProcsLost lost) {
-      worlds.hosts().localProcsLost(lost.node(), now);
-    } else if (event instanceof MembershipEvent.NodeRemoved removed) {
-      worlds.hosts().removed(removed.node(), now);
+    switch (event) {
+      case MembershipEvent.HostJoining joining -> {
+        worlds.hosts().expect(joining.node());
+        worlds.services().moves().postpone();
+      }
+      case MembershipEvent.HostUp up -> {
+        worlds.hosts().expect(up.node());
+        worlds.services().expect(up.node());
+        worlds.services().moves().postpone();
+        worlds.hosts().hasVersion(up.node(), up.version());
+      }
+      case MembershipEvent.NodeLeaving leaving -> worlds.hosts().leaving(leaving.node());
+      case MembershipEvent.Nodes all -> worlds.hosts().present(all.nodes(), now);
+      case MembershipEvent.NodeUnreachable unreachable ->
+          worlds.hosts().unreachable(unreachable.node(), now);
+      case MembershipEvent.NodeReachable reachable ->
+          worlds.hosts().reachable(reachable.node(), now);
+      case MembershipEvent.LocalProcsLost lost -> worlds.hosts().localProcsLost(lost.node(), now);
+      case MembershipEvent.NodeRemoved removed -> worlds.hosts().removed(removed.node(), now);
     }
   }
 

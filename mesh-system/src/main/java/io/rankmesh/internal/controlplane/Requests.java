@@ -96,29 +96,27 @@ public final class Requests {
 
   /** Handles the requests that hyperactor's {@code system_actor.rs} does not have. */
   public Runnable onExtension(SystemMessage.Request request) {
-    if (request instanceof SystemMessage.CompareWorld compare) {
-      return tell(compare.replyTo(), worlds.compare(compare.request()));
-    } else if (request instanceof SystemMessage.ApplyChange apply) {
-      return tell(apply.replyTo(), worlds.apply(apply.id(), apply.change(), setup.now()));
-    } else if (request instanceof SystemMessage.GetProgress get) {
-      return tell(get.replyTo(), worlds.progress(get.generation()));
-    } else if (request instanceof SystemMessage.Subscribe subscribe) {
-      return onSubscribe(subscribe);
-    } else if (request instanceof SystemMessage.Backup backup) {
-      return onBackup(backup);
-    } else if (request instanceof SystemMessage.Unsubscribe unsubscribe) {
-      return () -> subscriptions.remove(unsubscribe.subscriber());
-    } else if (request instanceof SystemMessage.MarkFailed mark) {
-      return () -> subscriptions.tellRecorders(mark);
-    } else if (request instanceof SystemMessage.ReadHistory read) {
-      return () -> subscriptions.forward(read);
-    } else if (request instanceof SystemMessage.ReportResult result) {
-      return onResult(result);
-    } else if (request instanceof SystemMessage.Resolve resolve) {
-      worlds.resolve(resolve.asker(), resolve.proc(), effects.addressOf(resolve.replyTo()));
-      return NO_REPLY;
-    }
-    throw new IllegalArgumentException("no handler for " + request);
+    return switch (request) {
+      case SystemMessage.CompareWorld compare ->
+          tell(compare.replyTo(), worlds.compare(compare.request()));
+      case SystemMessage.ApplyChange apply ->
+          tell(apply.replyTo(), worlds.apply(apply.id(), apply.change(), setup.now()));
+      case SystemMessage.GetProgress get -> tell(get.replyTo(), worlds.progress(get.generation()));
+      case SystemMessage.Subscribe subscribe -> onSubscribe(subscribe);
+      case SystemMessage.Backup backup -> onBackup(backup);
+      case SystemMessage.Unsubscribe unsubscribe ->
+          () -> subscriptions.remove(unsubscribe.subscriber());
+      case SystemMessage.MarkFailed mark -> () -> subscriptions.tellRecorders(mark);
+      case SystemMessage.ReadHistory read -> () -> subscriptions.forward(read);
+      case SystemMessage.ReportResult result -> onResult(result);
+      case SystemMessage.Resolve resolve -> onResolve(resolve);
+      default -> throw new IllegalArgumentException("no handler for " + request);
+    };
+  }
+
+  private Runnable onResolve(SystemMessage.Resolve resolve) {
+    worlds.resolve(resolve.asker(), resolve.proc(), effects.addressOf(resolve.replyTo()));
+    return NO_REPLY;
   }
 
   /**
@@ -142,22 +140,21 @@ public final class Requests {
   /** Returns true for a query that can be answered while a write is overdue. */
   public boolean readsOnlyCommitted(SystemMessage.Request request) {
     StoredWorlds stored = commits.stored();
-    if (request instanceof SystemMessage.Snapshot) {
-      return stored.isKnown();
-    } else if (request instanceof SystemMessage.Subscribe subscribe) {
-      return !commits.holdsBack(subscribe.filter())
-          && (subscriptions.contains(subscribe)
-              || (stored.isKnown() && stored.isCurrent(subscribe.filter()) && !isAhead(subscribe)));
-    } else if (request instanceof SystemMessage.CompareWorld compare) {
-      return stored.isCurrent(compare.request().world()) && stored.isCurrent(WorldId.SYSTEM);
-    } else if (request instanceof SystemMessage.GetProgress get) {
-      return stored.isCurrent(get.generation().world());
-    } else if (request instanceof SystemMessage.QuerySupervision query) {
-      return stored.isCurrent(query.world());
-    } else if (request instanceof SystemMessage.Resolve resolve) {
-      return stored.isCurrent(resolve.proc().world());
-    }
-    return request instanceof SystemMessage.ReadHistory;
+    return switch (request) {
+      case SystemMessage.Snapshot _ -> stored.isKnown();
+      case SystemMessage.Subscribe subscribe ->
+          !commits.holdsBack(subscribe.filter())
+              && (subscriptions.contains(subscribe)
+                  || (stored.isKnown()
+                      && stored.isCurrent(subscribe.filter())
+                      && !isAhead(subscribe)));
+      case SystemMessage.CompareWorld compare ->
+          stored.isCurrent(compare.request().world()) && stored.isCurrent(WorldId.SYSTEM);
+      case SystemMessage.GetProgress get -> stored.isCurrent(get.generation().world());
+      case SystemMessage.QuerySupervision query -> stored.isCurrent(query.world());
+      case SystemMessage.Resolve resolve -> stored.isCurrent(resolve.proc().world());
+      default -> request instanceof SystemMessage.ReadHistory;
+    };
   }
 
   /** Tells a client that its request waits for the store. */

@@ -63,17 +63,19 @@ public final class WorldHistory {
     advance(at);
     isKnown = true;
     timeline.record(now, at, event);
-    if (event instanceof WorldEvent.ProcJoined joined) {
-      int rank = joined.proc().rank().value();
-      if (timeline.joined(now, rank, joined.incarnation(), joined.host().orElse(joined.node()))) {
-        reset(rank);
+    switch (event) {
+      case WorldEvent.ProcJoined joined -> {
+        int rank = joined.proc().rank().value();
+        if (timeline.joined(now, rank, joined.incarnation(), joined.host().orElse(joined.node()))) {
+          reset(rank);
+        }
       }
-    } else if (event instanceof WorldEvent.ProcLost lost) {
-      changed(lost.proc().rank().value(), lost.health());
-    } else if (event instanceof WorldEvent.ProcCompleted completed) {
-      completed(completed.proc().rank().value());
-    } else if (event instanceof WorldEvent.Live) {
-      isOver = false; // its name may have been reused during a gap in the events
+      case WorldEvent.ProcLost lost -> changed(lost.proc().rank().value(), lost.health());
+      case WorldEvent.ProcCompleted completed -> completed(completed.proc().rank().value());
+      case WorldEvent.Live _ -> {
+        isOver = false; // its name may have been reused during a gap in the events
+      }
+      default -> {}
     }
     isOver |=
         event instanceof WorldEvent.Completed
@@ -110,12 +112,12 @@ public final class WorldHistory {
       changed(rank, proc.health());
     }
     isKnown = true;
-    if (state.status() instanceof WorldStatus.Live) {
-      record(at, new WorldEvent.Live(world));
-    } else if (state.status() instanceof WorldStatus.Completed && !isOver) {
-      record(at, new WorldEvent.Completed(world));
-    } else if (state.status() instanceof WorldStatus.Failed && !isOver) {
-      record(at, new WorldEvent.Failed(world, state.causes()));
+    switch (state.status()) {
+      case WorldStatus.Live _ -> record(at, new WorldEvent.Live(world));
+      case WorldStatus.Completed _ when !isOver -> record(at, new WorldEvent.Completed(world));
+      case WorldStatus.Failed _ when !isOver ->
+          record(at, new WorldEvent.Failed(world, state.causes()));
+      default -> {}
     }
   }
 

@@ -45,7 +45,7 @@ final class Reassembly {
       throw new IllegalArgumentException("a fragment exceeds its array of " + length + " bytes");
     }
     if (fits) {
-      fragment.bytes().duplicate().get(arrays.get(arrays.size() - 1), offset, count);
+      fragment.bytes().duplicate().get(arrays.getLast(), offset, count);
     }
     offset += count;
     if (offset == length) {

@@ -122,23 +122,25 @@ final class ReceiveBuffer {
 
   /** Adds the next chunk, and delivers its message if that is possible now. */
   void add(Chunk chunk, long now) {
-    if (chunk instanceof Whole whole) {
-      Incoming message = open(whole.head());
-      message.payload = message.type.payload(whole.bytes(), whole.attachments());
-      enqueue(message, now);
-    } else if (chunk instanceof Announcement announcement) {
-      announce(announcement);
-    } else if (chunk instanceof Name name) {
-      inboxes.put(name.destination(), name.target(), node.ports().find(name.target()));
-    } else if (chunk instanceof Fragment fragment) {
-      Incoming message = partial.get(fragment.message());
-      if (message == null || !message.isGranted()) {
-        throw new IllegalArgumentException("message " + fragment.message() + " was not granted");
-      }
-      if (requireNonNull(message.reassembly).add(fragment)) {
-        partial.remove(message.number);
-        assemble(message);
+    switch (chunk) {
+      case Whole whole -> {
+        Incoming message = open(whole.head());
+        message.payload = message.type.payload(whole.bytes(), whole.attachments());
         enqueue(message, now);
+      }
+      case Announcement announcement -> announce(announcement);
+      case Name name ->
+          inboxes.put(name.destination(), name.target(), node.ports().find(name.target()));
+      case Fragment fragment -> {
+        Incoming message = partial.get(fragment.message());
+        if (message == null || !message.isGranted()) {
+          throw new IllegalArgumentException("message " + fragment.message() + " was not granted");
+        }
+        if (requireNonNull(message.reassembly).add(fragment)) {
+          partial.remove(message.number);
+          assemble(message);
+          enqueue(message, now);
+        }
       }
     }
   }

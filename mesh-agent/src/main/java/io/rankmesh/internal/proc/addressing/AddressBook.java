@@ -318,12 +318,10 @@ public final class AddressBook {
 
   /** Applies what the control plane reports about other procs. */
   public void on(MailboxAdminMessage message) {
-    if (message instanceof UpdateAddress update) {
-      onUpdateAddress(update);
-    } else if (message instanceof NoSuchProc missing) {
-      onNoSuchProc(missing);
-    } else if (message instanceof Unbind unbind) {
-      onUnbind(unbind);
+    switch (message) {
+      case UpdateAddress update -> onUpdateAddress(update);
+      case NoSuchProc missing -> onNoSuchProc(missing);
+      case Unbind unbind -> onUnbind(unbind);
     }
     flush();
   }

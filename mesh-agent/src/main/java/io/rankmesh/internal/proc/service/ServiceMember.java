@@ -147,20 +147,14 @@ public final class ServiceMember<M> {
   }
 
   public void on(ProcAgentCommand.ForService command) {
-    if (command instanceof ProcAgentCommand.StartMember) {
-      start();
-    } else if (command instanceof ProcAgentCommand.MemberSettled) {
-      onSettled();
-    } else if (command instanceof ProcAgentCommand.CheckMember) {
-      check();
-    } else if (command instanceof ProcAgentCommand.ReloadDue) {
-      onReloadDue();
-    } else if (command instanceof ProcAgentCommand.OrphansLate late) {
-      late.requests().freePlaces();
-    } else if (command instanceof ProcAgentCommand.OrphansOverdue overdue) {
-      overdue.requests().fail();
-    } else if (command instanceof ProcAgentCommand.SummarizeFailures) {
-      summarizeFailures();
+    switch (command) {
+      case ProcAgentCommand.StartMember _ -> start();
+      case ProcAgentCommand.MemberSettled _ -> onSettled();
+      case ProcAgentCommand.CheckMember _ -> check();
+      case ProcAgentCommand.ReloadDue _ -> onReloadDue();
+      case ProcAgentCommand.OrphansLate late -> late.requests().freePlaces();
+      case ProcAgentCommand.OrphansOverdue overdue -> overdue.requests().fail();
+      case ProcAgentCommand.SummarizeFailures _ -> summarizeFailures();
     }
   }
 

@@ -72,7 +72,7 @@ final class ValueHealth {
     if (causes.stream().anyMatch(ValueHealth::isAboutInput)) {
       return;
     }
-    String error = causes.get(causes.size() - 1).toString();
+    String error = causes.getLast().toString();
     Streak current =
         streak
             .filter(it -> it.error.equals(error) && now.isBefore(it.lastAt.plus(MAX_GAP)))

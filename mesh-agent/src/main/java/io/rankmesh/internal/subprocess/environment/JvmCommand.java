@@ -27,9 +27,7 @@ import java.util.stream.Stream;
  * @param mainClass binary name of the proc's main class
  * @param options JVM options of every proc of the mesh
  * @param cdsArchive class-data archive that makes procs start faster. An archive is ignored
- *     silently if it is missing or does not match the JVM, its options or the class path. The file
- *     must be complete, because JDK 17 crashes on a partial archive. Write the archive to another
- *     file and rename it.
+ *     silently if it is missing or does not match the JVM, its options or the class path.
  */
 public record JvmCommand(
     Path javaHome,

@@ -22,7 +22,7 @@ final class ClassFiles {
 
   /**
    * Returns a copy of a class file that is marked as Java 17, because ASM refuses versions that it
-   * does not know.
+   * does not know. The mark is part of the digests that builds compare, so it must not change.
    */
   static byte[] forAsm(byte[] classFile) {
     byte[] bytes = classFile.clone();

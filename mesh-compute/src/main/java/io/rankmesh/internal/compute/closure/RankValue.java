@@ -175,24 +175,22 @@ final class RankValue {
   private static List<Object> parts(Object object, List<Field> fields)
       throws IllegalAccessException {
     List<Object> parts = new ArrayList<>();
-    if (object instanceof Object[] array) {
-      Collections.addAll(parts, array);
-    } else if (object instanceof Collection<?> collection) {
-      parts.addAll(collection);
-    } else if (object instanceof Map<?, ?> map) {
-      parts.addAll(map.keySet());
-      parts.addAll(map.values());
-    } else if (object instanceof Optional<?> optional) {
-      optional.ifPresent(parts::add);
-    } else if (object instanceof AtomicReference<?> reference) {
-      parts.add(reference.get());
+    switch (object) {
+      case Object[] array -> Collections.addAll(parts, array);
+      case Collection<?> collection -> parts.addAll(collection);
+      case Map<?, ?> map -> {
+        parts.addAll(map.keySet());
+        parts.addAll(map.values());
+      }
+      case Optional<?> optional -> optional.ifPresent(parts::add);
+      case AtomicReference<?> reference -> parts.add(reference.get());
+      default -> {}
     }
-    if (object instanceof PriorityQueue<?> queue) {
-      parts.add(queue.comparator());
-    } else if (object instanceof SortedSet<?> set) {
-      parts.add(set.comparator());
-    } else if (object instanceof SortedMap<?, ?> map) {
-      parts.add(map.comparator());
+    switch (object) {
+      case PriorityQueue<?> queue -> parts.add(queue.comparator());
+      case SortedSet<?> set -> parts.add(set.comparator());
+      case SortedMap<?, ?> map -> parts.add(map.comparator());
+      default -> {}
     }
     for (Field field : fields) {
       parts.add(field.get(object));

@@ -249,22 +249,24 @@ final class Matching {
 
   void onSignal(int source, PeerMessage signal) {
     Peer peer = peer(source);
-    if (signal instanceof PeerMessage.Credit credit) {
-      peer.received++;
-      peer.limitBytes = Math.max(peer.limitBytes, credit.limit());
-    } else if (signal instanceof PeerMessage.Blocked blocked) {
-      peer.received++;
-      budget.onBlocked(blocked.stream(), blocked.limit());
-      grant();
-      notifyIfEnded(source);
-    } else if (signal instanceof PeerMessage.Left) {
-      peer.hasLeft = true;
-    } else if (signal instanceof PeerMessage.Failed failed) {
-      fail(failed.fault());
-    } else if (signal instanceof PeerMessage.Probe probe) {
-      notifyIfEnded(source);
-      boolean isNothingInFlight = probe.received() == peer.sent && probe.sent() == peer.received;
-      probe.chain().filter(chain -> isNothingInFlight).ifPresent(this::chase);
+    switch (signal) {
+      case PeerMessage.Credit credit -> {
+        peer.received++;
+        peer.limitBytes = Math.max(peer.limitBytes, credit.limit());
+      }
+      case PeerMessage.Blocked blocked -> {
+        peer.received++;
+        budget.onBlocked(blocked.stream(), blocked.limit());
+        grant();
+        notifyIfEnded(source);
+      }
+      case PeerMessage.Left _ -> peer.hasLeft = true;
+      case PeerMessage.Failed failed -> fail(failed.fault());
+      case PeerMessage.Probe probe -> {
+        notifyIfEnded(source);
+        boolean isNothingInFlight = probe.received() == peer.sent && probe.sent() == peer.received;
+        probe.chain().filter(chain -> isNothingInFlight).ifPresent(this::chase);
+      }
     }
   }
 

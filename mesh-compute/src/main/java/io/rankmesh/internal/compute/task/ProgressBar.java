@@ -10,6 +10,7 @@ public record ProgressBar(PrintStream terminal) implements Consumer<TaskProgress
   private static final int WIDTH = 30;
 
   /** Returns whether this JVM runs in a terminal. */
+  @SuppressWarnings("SystemConsoleNull") // since Java 25, it is null again without a terminal
   public static boolean isOnTerminal() {
     Console console = System.console();
     return console != null && console.isTerminal();

@@ -89,7 +89,7 @@ public record TaskMap<T, R>(
                   .map(this::result)
                   .addAttributes(ATTRIBUTES);
             })
-        .mapMaterializedValue(unused -> NotUsed.getInstance());
+        .mapMaterializedValue(_ -> NotUsed.getInstance());
   }
 
   /**

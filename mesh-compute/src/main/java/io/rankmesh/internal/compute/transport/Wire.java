@@ -80,7 +80,7 @@ final class Wire {
       handshake(
           withBuffers(
                   ServerTlsChannel.newBuilder(channel, SSLContext.getInstance("TLS"))
-                      .withEngineFactory(unused -> engine))
+                      .withEngineFactory(_ -> engine))
               .build());
     } catch (NoSuchAlgorithmException e) {
       throw new SSLException(e);

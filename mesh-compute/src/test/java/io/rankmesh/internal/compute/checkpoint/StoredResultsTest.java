@@ -47,7 +47,7 @@ class StoredResultsTest {
   }
 
   private static StoredResults claim(StoredResults results) {
-    var unused = results.find(0, 7);
+    var _ = results.find(0, 7);
     return results;
   }
 

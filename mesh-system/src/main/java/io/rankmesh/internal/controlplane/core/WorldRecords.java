@@ -104,16 +104,21 @@ record WorldRecords(MeshState state) {
 
   /** Loads a record, except for its deadlines and stops. */
   void load(WorldRecord record, Instant now) {
-    if (record instanceof WorldRecord.Created created) {
-      load(created, now);
-      load(record.world(), created.changes());
-    } else if (record instanceof WorldRecord.Ended ended) {
-      state.worldStopped(new WorldRef(ended.world(), ended.uid()), ended.newestIncarnation());
-      ended.unconfirmedStop().ifPresent(stop -> state.unconfirmedStop(ended.world(), stop));
-      load(record.world(), ended.changes());
-    } else if (record instanceof WorldRecord.Draining draining) {
-      load(record.world(), draining.changes());
-      draining.hosts().forEach(host -> state.drain(known(host.host()), host.isForced()));
+    switch (record) {
+      case WorldRecord.Created created -> {
+        load(created, now);
+        load(record.world(), created.changes());
+      }
+      case WorldRecord.Ended ended -> {
+        state.worldStopped(new WorldRef(ended.world(), ended.uid()), ended.newestIncarnation());
+        ended.unconfirmedStop().ifPresent(stop -> state.unconfirmedStop(ended.world(), stop));
+        load(record.world(), ended.changes());
+      }
+      case WorldRecord.SystemEnding _ -> {}
+      case WorldRecord.Draining draining -> {
+        load(record.world(), draining.changes());
+        draining.hosts().forEach(host -> state.drain(known(host.host()), host.isForced()));
+      }
     }
   }
 

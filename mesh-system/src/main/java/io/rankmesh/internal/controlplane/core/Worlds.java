@@ -312,18 +312,19 @@ public final class Worlds {
   }
 
   private void deadlineExpired(Deadline deadline, WorldState world, Instant now) {
-    if (deadline instanceof Deadline.Stalled) {
-      changes.stalled(world);
-      state.wake(world);
-    } else if (deadline instanceof Deadline.Return timeout) {
-      if (ServiceWorkload.isService(world)) { // another world may have taken the name meanwhile
-        ServiceWorkload.of(world).absences().timedOut(timeout.absence());
+    switch (deadline) {
+      case Deadline.Stalled _ -> {
+        changes.stalled(world);
         state.wake(world);
       }
-    } else if (deadline instanceof Deadline.Rejoin) {
-      takeover.giveUp(world);
-    } else {
-      evictions.deadlineExpired(world, now);
+      case Deadline.Return timeout -> {
+        if (ServiceWorkload.isService(world)) { // another world may have taken the name meanwhile
+          ServiceWorkload.of(world).absences().timedOut(timeout.absence());
+          state.wake(world);
+        }
+      }
+      case Deadline.Rejoin _ -> takeover.giveUp(world);
+      default -> evictions.deadlineExpired(world, now);
     }
   }
 

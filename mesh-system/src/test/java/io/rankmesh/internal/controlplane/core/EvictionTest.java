@@ -244,7 +244,7 @@ class EvictionTest {
     scene.evictionDeadlineExpires(EVAL);
     scene.gracePeriodEnds(EVAL);
 
-    WorldEvent.Evicted end = (WorldEvent.Evicted) scene.events().get(scene.events().size() - 1);
+    WorldEvent.Evicted end = (WorldEvent.Evicted) scene.events().getLast();
     assertThat(end.causes().lines())
         .containsExactly("proc eval[0] exited with code 1, and 98 more ranks (1-98)");
   }

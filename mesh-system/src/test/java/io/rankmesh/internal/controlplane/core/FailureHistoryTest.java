@@ -73,8 +73,7 @@ class FailureHistoryTest {
 
     scene.evictionDeadlineExpires(TRAIN);
     scene.hostConfirmsStopOf(HOST_A, TRAIN);
-    assertThat(
-            ((WorldEvent.Evicted) scene.events().get(scene.events().size() - 1)).causes().lines())
+    assertThat(((WorldEvent.Evicted) scene.events().getLast()).causes().lines())
         .first()
         .asString()
         .startsWith("proc train[17] exited with code 1: java.lang.IllegalStateException: no data");
@@ -244,7 +243,7 @@ class FailureHistoryTest {
     scene.procExits(TRAIN_1, crash(scene.now, "java.lang.Error: a"));
     scene.hostConfirmsStopOf(HOST_A, TRAIN);
 
-    WorldEvent.Stopped end = (WorldEvent.Stopped) scene.events().get(scene.events().size() - 1);
+    WorldEvent.Stopped end = (WorldEvent.Stopped) scene.events().getLast();
     assertThat(end.causes().first().map(RankFailure::rank)).contains(1);
   }
 

@@ -128,7 +128,7 @@ class ProgramWorldsTest {
     scene.procExits(TRAIN_3, exitCode(1));
 
     List<PendingRanks> pending = scene.snapshot(TRAIN).pending();
-    assertThat(pending.get(pending.size() - 1).activity()).isEqualTo(pending.get(0).activity());
+    assertThat(pending.getLast().activity()).isEqualTo(pending.get(0).activity());
   }
 
   @Test

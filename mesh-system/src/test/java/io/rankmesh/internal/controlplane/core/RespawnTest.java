@@ -313,8 +313,7 @@ class RespawnTest {
     scene.procExits(TRAIN_3, exitCode(137));
     for (int i = 0; i < 5; i++) {
       List<Effect.SpawnProcs> spawns = scene.effects(Effect.SpawnProcs.class);
-      scene.hostRefuses(
-          spawns.get(spawns.size() - 1), new Refusal("host b", "it is stopping", "use another"));
+      scene.hostRefuses(spawns.getLast(), new Refusal("host b", "it is stopping", "use another"));
     }
 
     assertThat(scene.startRequests()).hasSize(2);

@@ -487,7 +487,7 @@ public final class Scene {
 
   void hostAnswersPortRequest(FindPortReply reply) {
     List<Effect.FindPort> requests = effects(Effect.FindPort.class);
-    worlds.procs().portReplied(requests.get(requests.size() - 1), reply, now);
+    worlds.procs().portReplied(requests.getLast(), reply, now);
     keep();
   }
 

@@ -60,10 +60,10 @@ final class Operator {
 
   private Change ofHost() {
     if (!drained.isEmpty() && clock.chance(0.4)) {
-      return new Change.CancelDrain(drained.get(drained.size() - 1));
+      return new Change.CancelDrain(drained.getLast());
     }
     drained.add(anyHost());
-    return new Change.Drain(drained.get(drained.size() - 1), clock.chance(0.35));
+    return new Change.Drain(drained.getLast(), clock.chance(0.35));
   }
 
   private Change of(WorldHistory history) {

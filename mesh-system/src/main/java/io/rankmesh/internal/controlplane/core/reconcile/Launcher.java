@@ -182,12 +182,15 @@ public record Launcher(MeshState state) {
 
   /** Repeats a request that has timed out, for the procs of which the host has reported nothing. */
   public void timedOut(Effect.HostRequest request) {
-    if (request instanceof Effect.SpawnProcs spawn) {
-      repeat(spawn.procs(), slot -> slot.awaitsProcess() || slot.state() instanceof Unknown);
-    } else if (request instanceof Effect.TerminateProcs terminate) {
-      repeat(terminate.procs(), slot -> slot.state() instanceof Stopping);
-    } else if (request instanceof Effect.FindPort find) { // rank 0 may have a new host
-      state.converging(find.world()).filter(WorldState::runsPrograms).ifPresent(this::findPort);
+    switch (request) {
+      case Effect.SpawnProcs spawn ->
+          repeat(spawn.procs(), slot -> slot.awaitsProcess() || slot.state() instanceof Unknown);
+      case Effect.TerminateProcs terminate ->
+          repeat(terminate.procs(), slot -> slot.state() instanceof Stopping);
+      case Effect.FindPort find -> { // rank 0 may have a new host
+        state.converging(find.world()).filter(WorldState::runsPrograms).ifPresent(this::findPort);
+      }
+      default -> {}
     }
   }
 
