@@ -121,6 +121,9 @@ class TopIT {
       top.type("qq");
 
       top.awaitRestored();
+      assertThat(top.written())
+          .as("a query, whose reply could be taken for keys")
+          .doesNotContain("\u001b[c");
     }
   }
 

@@ -53,6 +53,8 @@ final class FullScreen implements AutoCloseable {
   private FullScreen() throws IOException {
     // Otherwise the key reader changes the terminal's settings, even after they are restored.
     System.setProperty(TerminalBuilder.PROP_NON_BLOCKING_READS, "false");
+    // Otherwise Ctrl-Z arrives twice: as a key, and as a signal.
+    System.setProperty(TerminalBuilder.PROP_SOFTWARE_SIGNALS, "false");
     ShutdownHooks.add(onExit); // before the terminal's own hook, which closes it
     try {
       terminal =
@@ -61,6 +63,7 @@ final class FullScreen implements AutoCloseable {
               .exec(true)
               .jni(false)
               .dumb(false)
+              .graphemeCluster(false) // a late reply to its query would be read as keys
               .nativeSignals(false) // SIGINT would end the JVM without its shutdown hooks
               .build();
     } catch (IOException | RuntimeException e) {
