@@ -284,9 +284,9 @@ public final class Compute {
     public T get() throws InterruptedException, ExecutionException {
       try {
         return super.get();
-      } catch (InterruptedException e) {
+      } finally { // JShell's default engine throws an error into the thread, instead of
+        // interrupting it
         cancel(true);
-        throw e;
       }
     }
 
