@@ -13,7 +13,6 @@ import java.lang.reflect.Modifier;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -122,19 +121,11 @@ public record Application(List<Path> classPath, String mainClass) {
             + " is not on the class path of this JVM; start the command with bin/mesh");
   }
 
-  /**
-   * Calls the main method on the current thread, and throws what it throws. As {@code java} does,
-   * also accepts one that has no parameter, or is not static.
-   */
+  /** Calls the main method on the current thread, and throws what it throws. */
   public void callMain(List<String> arguments) throws Throwable {
     Class<?> type = Class.forName(mainClass, true, ClassLoader.getSystemClassLoader());
     Method main =
-        Stream.concat(Stream.of(type.getMethods()), Stream.of(type.getDeclaredMethods()))
-            .filter(method -> method.getName().equals("main"))
-            .filter(method ->
-                method.getParameterCount() == 0
-                    || Arrays.equals(method.getParameterTypes(), new Class<?>[] {String[].class}))
-            .max(Comparator.comparingInt(Method::getParameterCount))
+        MainClasses.mainMethod(type)
             .orElseThrow(() -> new IllegalArgumentException(mainClass + " has no main method"));
     main.setAccessible(true);
     MethodHandle call = MethodHandles.lookup().unreflect(main).asFixedArity();

@@ -3,13 +3,17 @@ package io.rankmesh.cli.application;
 import io.rankmesh.internal.error.Throwables;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
@@ -114,10 +118,25 @@ final class MainClasses implements AutoCloseable {
         .toList();
   }
 
+  /**
+   * Returns the method with which {@code java} would start a class. It need not be public or
+   * static, and may lack the parameter.
+   */
+  static Optional<Method> mainMethod(Class<?> type) {
+    boolean isAbstract = Modifier.isAbstract(type.getModifiers());
+    return Stream.concat(Stream.of(type.getMethods()), Stream.of(type.getDeclaredMethods()))
+        .filter(method -> method.getName().equals("main") && method.getReturnType() == void.class)
+        .filter(method -> !Modifier.isPrivate(method.getModifiers()))
+        .filter(method -> !isAbstract || Modifier.isStatic(method.getModifiers()))
+        .filter(method ->
+            method.getParameterCount() == 0
+                || Arrays.equals(method.getParameterTypes(), new Class<?>[] {String[].class}))
+        .max(Comparator.comparingInt(Method::getParameterCount));
+  }
+
   private boolean hasMain(String name, String file) throws IOException {
     try {
-      return Modifier.isStatic(
-          Class.forName(name, false, loader).getMethod("main", String[].class).getModifiers());
+      return mainMethod(Class.forName(name, false, loader)).isPresent();
     } catch (ReflectiveOperationException e) {
       return false;
     } catch (LinkageError e) {

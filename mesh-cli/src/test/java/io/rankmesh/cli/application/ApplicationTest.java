@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ApplicationTest {
   @TempDir Path directory;
@@ -61,6 +62,21 @@ class ApplicationTest {
     for (Path built : List.of(classes.resolve("Job.class"), classes, classes.getParent())) {
       Files.delete(built);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "void main() {}",
+        "class Job { static void main(String[] args) {} }",
+        "class Job { void main() {} class Helper { private void main() {} } interface Step { void main(); } }"
+      })
+  void findsEachMainMethodThatJavaAccepts(String source) throws IOException {
+    Code code =
+        SourceFile.compile(Files.writeString(directory.resolve("Job.java"), source), directory);
+
+    assertThat(Application.of(code.classPath().getFirst(), Optional.empty()).mainClass())
+        .isEqualTo("Job");
   }
 
   @Test
