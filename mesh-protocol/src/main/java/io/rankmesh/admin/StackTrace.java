@@ -47,7 +47,7 @@ public record StackTrace(String error, Optional<String> frame) {
       Pattern.compile(
           "(java|javax|jdk|sun|com\\.sun|scala|%s)\\..*"
                   .formatted(Pattern.quote(Done.class.getPackageName()))
-              + "|(com\\.fasterxml\\.jackson|com\\.typesafe|ch\\.qos\\.logback|org\\.slf4j)\\..*"
+              + "|(com\\.fasterxml\\.jackson|com\\.typesafe|ch\\.qos\\.logback|org\\.slf4j|tlschannel)\\..*"
               + "|io\\.rankmesh\\.(actor|admin|agent|bootstrap|cli|compute|http|internal|metrics)\\..*"
               + "|io\\.rankmesh\\.(protocol|service|system|topology)\\..*"
               + "|io\\.rankmesh\\.[A-Z].*"

@@ -39,6 +39,7 @@ class StackTraceTest {
         """
         java.lang.IllegalArgumentException: no creator
         \tat com.fasterxml.jackson.databind.ObjectMapper.readValue(ObjectMapper.java:1)
+        \tat tlschannel.impl.TlsChannelImpl.read(TlsChannelImpl.java:1)
         \tat shop.Loader.size(Loader.java:88)\
         """;
 

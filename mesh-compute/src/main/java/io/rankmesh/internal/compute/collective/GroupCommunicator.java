@@ -280,7 +280,7 @@ public class GroupCommunicator implements Communicator {
     if (owner.isPresent() && owner.get() != Thread.currentThread()) {
       throw new IllegalStateException(
           "%s: only the thread that runs the function may communicate, not %s"
-              .formatted(endpoint.proc(), Thread.currentThread().getName()));
+              .formatted(endpoint.proc(), Thread.currentThread()));
     }
   }
 
