@@ -59,7 +59,8 @@
          Without the C2 compiler, the code cache would shrink to 48 MB, which the tests of a module can fill. -->
     <mesh.test.jvm>-Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:cds*=off
       -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
-      -XX:ReservedCodeCacheSize=240m -XX:ActiveProcessorCount=${mesh.test.cores}</mesh.test.jvm>
+      -XX:ReservedCodeCacheSize=240m -XX:ActiveProcessorCount=${mesh.test.cores}
+      --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</mesh.test.jvm>
     <!-- The JDK and Akka choose other thread pools with two cores than on the machines of users. -->
     <mesh.test.cores>8</mesh.test.cores>
     <mesh.test.agent/>

@@ -10,6 +10,7 @@
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
+    <argLine>--sun-misc-unsafe-memory-access=allow</argLine> <!-- for Akka in tests -->
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
