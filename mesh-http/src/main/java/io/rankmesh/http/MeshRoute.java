@@ -146,6 +146,7 @@ public final class MeshRoute implements AutoCloseable {
                 () -> handleRejections(HttpProblem.REJECTIONS, () -> guard.ownHost(inner))));
   }
 
+  @SuppressWarnings("deprecation") // its successor, with a Java duration, is not in all editions
   private Route withResponseTimeout(Supplier<Route> inner) {
     return withRequestTimeout(
         DurationConverters.toScala(settings.responseTimeout()), request -> timedOut(), inner);
