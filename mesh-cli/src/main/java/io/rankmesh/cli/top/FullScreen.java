@@ -72,9 +72,10 @@ final class FullScreen implements AutoCloseable {
     }
     before = terminal.getAttributes();
     display = new Display(terminal, true);
-    terminal.handle(Terminal.Signal.WINCH, signal -> post(() -> {}));
-    terminal.handle(Terminal.Signal.TSTP, signal -> post(() -> suspend(THIS_PROCESS)));
-    terminal.handle(Terminal.Signal.CONT, signal -> post(this::enter)); // also after SIGSTOP
+    // Without native signals, the terminal does not call its own handlers.
+    Signals.register("WINCH", () -> post(() -> {}));
+    Signals.register("TSTP", () -> post(() -> suspend(THIS_PROCESS)));
+    Signals.register("CONT", () -> post(this::enter)); // also after SIGSTOP
   }
 
   /** Returns the screen; empty if the input or the output is not a capable terminal. */
