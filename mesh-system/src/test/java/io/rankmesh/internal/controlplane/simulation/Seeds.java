@@ -1,11 +1,12 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongFunction;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
@@ -43,13 +44,27 @@ final class Seeds {
     return LongStream.range(first, first + count);
   }
 
-  /** Runs the histories side by side, and returns the kinds of events that have occurred. */
+  /**
+   * Runs the histories side by side, and returns the kinds of events that have occurred. If any
+   * fail, runs the others all the same, and then names all failed seeds and shows the lowest.
+   */
   static Set<String> run(LongStream seeds, LongFunction<History> simulation) {
-    return seeds
+    Set<String> seen = new ConcurrentSkipListSet<>();
+    NavigableMap<Long, AssertionError> failures = new ConcurrentSkipListMap<>();
+    seeds
         .parallel()
-        .mapToObj(seed -> run(seed, simulation.apply(seed)))
-        .flatMap(Set::stream)
-        .collect(Collectors.toCollection(TreeSet::new));
+        .forEach(seed -> {
+          try {
+            seen.addAll(run(seed, simulation.apply(seed)));
+          } catch (AssertionError e) {
+            failures.put(seed, e);
+          }
+        });
+    if (!failures.isEmpty()) {
+      throw new AssertionError(
+          "these seeds have failed: " + failures.keySet(), failures.firstEntry().getValue());
+    }
+    return seen;
   }
 
   private static Set<String> run(long seed, History history) {
