@@ -18,9 +18,13 @@ import java.util.stream.Stream;
  * <p>Effects and replies stay in order. Changes that arrive during a write are stored together in
  * the next write, so a record is built once per write, not once per input.
  *
- * <p>The one exception is the stop of a service's member for a planned move or restart. It is right
- * only while the member's successor can start, so it must not wait. Its goal has been stored
- * before.
+ * <p>Two effects are {@linkplain Effect#isImmediate immediate}:
+ *
+ * <ul>
+ *   <li>The stop of a service's member for a planned move or restart is right only while the
+ *       member's successor can start. Its goal has been stored before.
+ *   <li>The return timeout limits how long a shard lacks a replica, so no write may prolong it.
+ * </ul>
  *
  * <p>A write that waits, as on a full disk, becomes {@linkplain #overdue overdue}. Replies that
  * show only {@link StoredWorlds} may then {@link #bypass} it.
@@ -90,8 +94,8 @@ public final class DurableCommits {
   private List<Effect> takeWaitingEffects(Instant now) {
     List<Effect> later = new ArrayList<>();
     for (Effect effect : worlds.takeEffects(now)) {
-      if (effect instanceof Effect.TerminateProcs stop && stop.isImmediate()) {
-        run.accept(List.of(stop));
+      if (effect.isImmediate()) {
+        run.accept(List.of(effect));
       } else {
         later.add(effect);
       }
@@ -118,10 +122,10 @@ public final class DurableCommits {
   /**
    * Passes an expired deadline to {@link Worlds}. If a write is overdue, restarts the deadline
    * after that write instead, because the write may have delayed the awaited action. A queued
-   * effect can still cancel or replace the deadline.
+   * effect can still cancel or replace the deadline. An immediate deadline is never restarted.
    */
   public void expired(Effect.StartDeadline start, Instant now) {
-    if (isOverdue) {
+    if (isOverdue && !start.isImmediate()) {
       saving.add(0, new Batch(List.of(start), () -> {}));
     } else {
       worlds.deadlineExpired(start.deadline(), now);

@@ -92,7 +92,7 @@ public final class WorldBuilder {
   }
 
   /** Returns a request with a unique id. */
-  WorldRequest request() {
+  public WorldRequest request() {
     WorldUid uid = new WorldUid("request " + REQUESTS.incrementAndGet());
     return new WorldRequest(
         uid,

@@ -21,8 +21,8 @@ class ServiceSimulationTest {
   /**
    * These seeds have shown the leave of a node that was gone, a stop that had waited for the store,
    * a service that started beside its stuck member, a value that outlived its stopped service, a
-   * trial that a rebalance kept undoing, and errors of the model. A change of the model changes
-   * their histories, so each fault also has a test of its own.
+   * trial that a rebalance kept undoing, a return timeout that began again, and errors of the
+   * model. A change of the model changes their histories, so each fault also has a test of its own.
    */
   @ParameterizedTest
   @ValueSource(
@@ -57,6 +57,7 @@ class ServiceSimulationTest {
         116_106_496,
         118_003_327,
         118_003_796,
+        1_919_115_663,
         770_130_887_098L,
         927_882_377_722L
       })

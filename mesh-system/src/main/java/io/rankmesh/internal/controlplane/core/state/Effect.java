@@ -31,6 +31,11 @@ import java.util.function.Consumer;
 
 /** An action that the core has decided on; {@code EffectRunner} runs it. */
 public sealed interface Effect {
+  /** Returns whether this runs at once, instead of when the changes before it are stored. */
+  default boolean isImmediate() {
+    return false;
+  }
+
   /**
    * A request that a host replies to. If it does not in time, call {@code Worlds.timedOut}, except
    * for a {@link StopRequest}.
@@ -143,7 +148,12 @@ public sealed interface Effect {
       implements StopRequest {}
 
   /** Calls {@code Worlds.deadlineExpired} after the given time. */
-  record StartDeadline(Deadline deadline, Duration after) implements Effect {}
+  record StartDeadline(Deadline deadline, Duration after) implements Effect {
+    @Override
+    public boolean isImmediate() {
+      return deadline instanceof Deadline.Return;
+    }
+  }
 
   /** Cancels the call of {@code Worlds.deadlineExpired} for this deadline. */
   record CancelDeadline(Deadline deadline) implements Effect {}

@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.DurableCommits;
 import io.rankmesh.internal.controlplane.core.Scene;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.ChangeReply;
 import io.rankmesh.service.ServiceStatus;
 import io.rankmesh.service.ShardHealth;
@@ -315,6 +317,43 @@ class ReturningNodesTest {
     assertThat(hosts.returnDeadlines()).containsExactly(Duration.ofSeconds(secondsLeft));
     hosts.returnTimeoutExpires();
     assertCompleteWithColdLoads(2);
+  }
+
+  @Test
+  @DisplayName("SA-44: the return timeout begins before the absence is stored")
+  void aSlowWriteDoesNotDelayTheStartOfTheWait() {
+    List<Effect> carriedOut = new ArrayList<>();
+    DurableCommits commits =
+        new DurableCommits(scene.worlds, records -> {}, carriedOut::addAll, event -> {});
+    scene.nodeIsRemoved("c");
+
+    scene.worlds.deadlineExpired(new Effect.Deadline.Planning(WorldId.SYSTEM), scene.now);
+    commits.submit(() -> {}, scene.now);
+
+    assertThat(carriedOut)
+        .singleElement()
+        .isInstanceOfSatisfying(
+            Effect.StartDeadline.class,
+            start -> assertThat(start.after()).isEqualTo(RETURN_TIMEOUT));
+  }
+
+  @Test
+  @DisplayName("SA-44: a return timeout that expires during an overdue write does not begin again")
+  void aSlowWriteDoesNotProlongTheWait() {
+    hosts.nodeShutsDown("c");
+    DurableCommits commits =
+        new DurableCommits(scene.worlds, records -> {}, effects -> {}, event -> {});
+    scene.worlds.upsert(world(Scene.EVAL).ranks(1).request(), scene.now);
+    commits.submit(() -> {}, scene.now);
+    commits.overdue();
+    assertThat(commits.isOverdue()).isTrue();
+
+    hosts.returnDeadlines.forEach(
+        (deadline, after) -> commits.expired(new Effect.StartDeadline(deadline, after), scene.now));
+
+    assertThat(ServiceWorkload.allIn(scene.worlds.hosts().state()))
+        .singleElement()
+        .satisfies(service -> assertThat(service.workload().storedAbsences()).isEmpty());
   }
 
   @Test
