@@ -23,7 +23,8 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>The stop of a service's member for a planned move or restart is right only while the
  *       member's successor can start. Its goal has been stored before.
- *   <li>The return timeout limits how long a shard lacks a replica, so no write may prolong it.
+ *   <li>The start of a return timeout. That timeout limits how long a shard lacks a replica, so
+ *       once an absence has begun, no write may prolong it.
  * </ul>
  *
  * <p>A write that waits, as on a full disk, becomes {@linkplain #overdue overdue}. Replies that

@@ -110,7 +110,7 @@ public final class Absences {
     Absence absence = open.get(number);
     if (absence != null) {
       String warning =
-          "its node has not returned within the return timeout, so ranks [%s] load elsewhere"
+          "the return timeout is up, so ranks [%s] no longer wait for their node"
               .formatted(absence.ranks());
       ProcId first = world.id().proc(absence.ranks().runs().get(0));
       world.publish(new WorldUpdate.Notice(new WorldEvent.ProcWarning(first, warning)));
