@@ -207,7 +207,7 @@ class ProtocolTest {
           boolean isSame =
               application.containsKey(sample)
                   ? Arrays.equals(application.get(sample), bytes)
-                  : includes(tree(write(read(sample.split("/")[0], bytes))), tree(bytes));
+                  : survivesRewriting(sample.split("/")[0], bytes);
           assertThat(isSame)
               .withFailMessage(
                   "The format of the sample %s has changed, which older nodes may misread. Keep writing the old one.",
@@ -216,12 +216,18 @@ class ProtocolTest {
         });
   }
 
-  private static Object read(String name, byte[] bytes) {
-    return STORED.stream()
-        .filter(type -> nameOf(type).equals(name))
-        .findAny()
-        .<Object>map(type -> serialization.deserialize(bytes, type).get())
-        .orElseGet(() -> serialization.deserialize(bytes, SERIALIZER, name).get());
+  /**
+   * Returns whether a sample loses nothing when it is read and written. The baseline can decompress
+   * stored records, but not messages.
+   */
+  private static boolean survivesRewriting(String name, byte[] old) {
+    Optional<Class<?>> stored = STORED.stream().filter(type -> nameOf(type).equals(name)).findAny();
+    byte[] now =
+        write(
+            stored.isPresent()
+                ? serialization.deserialize(old, stored.get()).get()
+                : serialization.deserialize(old, SERIALIZER, name).get());
+    return (stored.isPresent() || !isCompressed(now)) && includes(tree(now), tree(old));
   }
 
   @Test
@@ -316,16 +322,21 @@ class ProtocolTest {
   private static byte[] write(Object value) {
     Serializer serializer = serialization.findSerializerFor(value);
     if (value instanceof MeshSerializable) {
-      assertThat(serializer.identifier()).as("the serializer of %s", value).isEqualTo(SERIALIZER);
+      assertThat(serializer.identifier())
+          .as("the identifier by which older nodes find the serializer of %s. Keep it", value)
+          .isEqualTo(SERIALIZER);
       assertThat(Serializers.manifestFor(serializer, value)).isEqualTo(nameOf(value.getClass()));
     }
     return serialization.serialize(value).get();
   }
 
+  private static boolean isCompressed(byte[] bytes) {
+    return bytes[0] == (byte) GZIPInputStream.GZIP_MAGIC;
+  }
+
   private static JsonNode tree(byte[] bytes) {
-    boolean isCompressed = bytes[0] == (byte) GZIPInputStream.GZIP_MAGIC;
     try {
-      return isCompressed
+      return isCompressed(bytes)
           ? mapper.readTree(new GZIPInputStream(new ByteArrayInputStream(bytes)))
           : mapper.readTree(bytes);
     } catch (IOException e) {

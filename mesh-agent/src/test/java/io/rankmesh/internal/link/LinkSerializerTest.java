@@ -258,6 +258,9 @@ class LinkSerializerTest {
         Stream.of(new FrameMessage(new Frame(1, 2, 3, 4, -9, 5, 6, 7, true, List.of()), ACK_TO));
     Stream.concat(distinctFields, messages()).map(serializer::toBinary).forEach(checksum::update);
 
+    assertThat(serializer.identifier())
+        .as("the identifier by which older nodes find this serializer. Keep it")
+        .isEqualTo(7370619);
     assertThat(messages().map(serializer::manifest).distinct()).containsExactly("F4", "A4");
     assertThat(Long.toHexString(checksum.getValue()))
         .as(

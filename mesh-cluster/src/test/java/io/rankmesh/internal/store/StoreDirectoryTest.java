@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -191,6 +192,22 @@ class StoreDirectoryTest {
     refuses(
         "one: the file is from mesh 0.3.0 (protocol 2), and this is mesh 0.2.0 (protocol 1); start the"
             + " version that wrote it");
+  }
+
+  @Test
+  @DisplayName("SY-15: a store has the files and headers that the baseline can read")
+  void theFormatIsFrozen() throws IOException {
+    write("abc", "");
+    String remedy = "After a rollback, a node would refuse its store. Keep the old format";
+
+    assertThat(HexFormat.of().formatHex(Files.readAllBytes(path.resolve("one"))))
+        .as("the magic number, protocol, length, checksum and content. " + remedy)
+        .isEqualTo("72616e6b6d657368" + "00000001" + "00000003" + "364b3fb7" + "616263");
+    assertThat(path.toFile().list()).as(remedy).contains("complete", "release", "lock");
+    assertThat(DiskStore.FILES)
+        .as(remedy)
+        .hasSize(18)
+        .contains("store-id", "mesh-term", "mesh-worlds-0", "mesh-worlds-15");
   }
 
   @Test

@@ -69,6 +69,16 @@ class NamesOnTheWireTest {
     assertThat(mapper.treeToValue(tree, name.getClass())).isEqualTo(name);
   }
 
+  @Test
+  @DisplayName("SY-15: ranges, steps and lists of a slice keep their text")
+  void theTextOfASliceIsFrozen() {
+    String text = "host=8,slot=8[host=0+1+5,slot=0..6:2]";
+
+    assertThat(mapper.valueToTree(mapper.convertValue(text, Slice.class)).textValue())
+        .as("a slice on the wire. Older nodes can't parse another form, so keep writing this one")
+        .isEqualTo(text);
+  }
+
   @ParameterizedTest(name = "{0}")
   @ValueSource(strings = {"train", "train[3]", "train[3].trainer[0]", "train[3].trainer[0][7]"})
   void aNameOfAnyKindKeepsItsKind(String text) throws IOException {
