@@ -14,6 +14,29 @@ import java.util.stream.Stream;
  */
 record Compatibility(Set<String> baseline) {
   /**
+   * The records that a node compares with a copy from another node, to see whether both mean the
+   * same thing, and the records inside them.
+   */
+  static final Set<String> IDENTIFIERS =
+      Set.of(
+          "change.generation",
+          "cluster-node",
+          "code-jar",
+          "epoch.record-version",
+          "host-node",
+          "incarnation",
+          "location",
+          "packet.stream",
+          "proc-incarnation",
+          "service-layout",
+          "service-report.plan-id",
+          "stored.store-id",
+          "stored.term",
+          "stored.voter",
+          "update.version",
+          "world-ref");
+
+  /**
    * Returns each change that breaks a rule, with what to do instead. If types are missing, returns
    * only those, because the other changes may follow from that.
    */
@@ -61,7 +84,13 @@ record Compatibility(Set<String> baseline) {
 
   private Optional<String> whyNotAdded(String line, Set<String> now) {
     String[] words = line.split(" ");
-    if (words[1].equals("property") && !words[3].startsWith("Optional<") && !isRetyped(words)) {
+    boolean isNewProperty = words[1].equals("property") && !isRetyped(words);
+    if (isNewProperty && IDENTIFIERS.contains(words[0])) {
+      return Optional.of(
+          "Nodes compare this record with each other's copies, and that of an older node would lack"
+              + " the property. Add it to a message or record that contains this one instead.");
+    }
+    if (isNewProperty && !words[3].startsWith("Optional<")) {
       return Optional.of(
           "Older nodes don't send or store this property. Make it Optional, with a meaning for empty.");
     }

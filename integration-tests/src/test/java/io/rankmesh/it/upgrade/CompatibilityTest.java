@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rankmesh.internal.protocol.Since;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,6 +45,12 @@ class CompatibilityTest {
 
   @JsonTypeName("halt")
   record RenamedOnTheWire(String world) {}
+
+  @JsonTypeName("stored.term")
+  record Term(long epoch) {}
+
+  @JsonTypeName("stored.term")
+  record TermWithOptional(long epoch, Optional<String> note) {}
 
   @JsonTypeName("mode")
   enum Mode {
@@ -130,6 +137,21 @@ class CompatibilityTest {
       })
   void refusesOtherChanges(Class<?> later) {
     assertThat(violations(Stop.class, listing(0, later))).isNotEmpty();
+  }
+
+  @Test
+  @DisplayName("SY-15: a record that nodes compare gains no property, not even an optional one")
+  void refusesAPropertyOfAnIdentifier() {
+    assertThat(violations(Term.class, listing(0, TermWithOptional.class)))
+        .singleElement()
+        .asString()
+        .contains("note");
+  }
+
+  @Test
+  void eachIdentifierIsARecordOfTheBaseline() throws IOException {
+    assertThat(Baseline.read().listing())
+        .containsAll(Compatibility.IDENTIFIERS.stream().map(name -> name + " record").toList());
   }
 
   @Test
