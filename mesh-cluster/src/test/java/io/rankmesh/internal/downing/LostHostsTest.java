@@ -8,6 +8,7 @@ import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent;
@@ -328,7 +329,15 @@ class LostHostsTest {
     Waiting.until("the agent", () -> Leases.get(nodes.get(0)).state().nodes().size() == remaining);
   }
 
+  /**
+   * Publishes an event past Akka Cluster, which registers its subscribers asynchronously. So this
+   * first waits for the agent's start, and for a snapshot that queues behind its subscription.
+   */
   private static void publishRemoval(ActorSystem<Void> node, Member host) {
+    Waiting.until("the agent", () -> !Leases.get(node).state().nodes().isEmpty());
+    TestProbe<Object> snapshot = TestProbe.create(node);
+    Cluster.get(node).sendCurrentClusterState(Adapter.toClassic(snapshot.ref()));
+    snapshot.receiveMessage();
     node.classicSystem()
         .eventStream()
         .publish(new ClusterEvent.MemberRemoved(host, MemberStatus.down()));
