@@ -2,7 +2,7 @@
 # Runs SparkJobs.java with the Spark of the Python package pyspark.
 set -eu
 SPARK_HOME=$(python3 -c 'import os, pyspark; print(os.path.dirname(pyspark.__file__))')
-export SPARK_HOME SPARK_LOCAL_IP=127.0.0.1 SPARK_SCALA_VERSION=2.12
+export SPARK_HOME SPARK_LOCAL_IP=127.0.0.1
 out=benchmarks/target/spark
 javac -cp "$SPARK_HOME/jars/*" -proc:none -d "$out" benchmarks/peers/SparkJobs.java
 jar cf "$out.jar" -C "$out" .
