@@ -92,7 +92,7 @@ class ValuesTest {
     local =
         LocalMesh.start(
             2,
-            ConfigFactory.parseMap(Map.of("mesh.max-message-size", LIMIT))
+            ConfigFactory.parseMap(Map.of("mesh.max-message-size", LIMIT + "B"))
                 .withFallback(ConfigFactory.defaultApplication()));
   }
 

@@ -30,7 +30,7 @@ public final class Application {
 
   private static final String SETTINGS =
       """
-      mesh.max-message-size = %s
+      mesh.max-message-size = %sB
       akka {
         loglevel = off
         daemonic = on

@@ -75,6 +75,19 @@ class CommandLineTest {
   }
 
   @Test
+  void aRunRefusesAGracePeriodWithoutAUnit() throws IOException {
+    Path file = Files.writeString(directory.resolve("bad.conf"), "mesh.client.grace-period = 30");
+
+    Ran run = MainInThisJvm.run("run", "--config", file.toString(), "--", "true");
+
+    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.stderr())
+        .singleElement()
+        .asString()
+        .contains("mesh.client.grace-period = 30", "needs a unit");
+  }
+
+  @Test
   void namesAnInvalidSettingInAFile() throws IOException {
     Path file =
         Files.writeString(directory.resolve("bad.conf"), "mesh.host.proc-start-timeout = soon");

@@ -61,7 +61,7 @@ record JobWorlds(String id, Duration gracePeriod) {
                 "output-reader",
                 id,
                 "grace-period",
-                gracePeriod,
+                gracePeriod.toMillis() + "ms",
                 "stop-with-creator",
                 true))
         .atPath("mesh.client");

@@ -12,6 +12,7 @@ import io.rankmesh.cli.options.RecoveryOptions;
 import io.rankmesh.cli.output.OutputOptions;
 import io.rankmesh.cli.output.OutputPrinter;
 import io.rankmesh.internal.error.MeshCommands;
+import io.rankmesh.internal.settings.MissingUnits;
 import io.rankmesh.topology.Shape;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -242,12 +243,15 @@ public final class RunCommand implements Callable<Integer> {
     return JobWorlds.withNewId(grace.orElseGet(() -> client(settings).getDuration("grace-period")));
   }
 
-  private static Config client(Config settings) {
-    return NodeOptions.overReference(
+  /** Returns the settings of {@code mesh.client}, before there is a node that would check them. */
+  static Config client(Config settings) {
+    Config all =
+        NodeOptions.overReference(
             ConfigFactory.parseProperties(System.getProperties())
                 .withFallback(settings)
-                .withFallback(ConfigFactory.defaultApplication()))
-        .getConfig("mesh.client");
+                .withFallback(ConfigFactory.defaultApplication()));
+    MissingUnits.check(all);
+    return all.getConfig("mesh.client");
   }
 
   /**

@@ -70,7 +70,7 @@ public final class Settings {
         key, section::getInt, value -> value >= min && value <= max, "in " + min + ".." + max);
   }
 
-  /** Returns a size in bytes in {@code min..max}. The setting may have a unit, such as 64 MiB. */
+  /** Returns a size in bytes in {@code min..max}. The setting has a unit, such as 64 MiB. */
   public long bytes(String key, long min, long max) {
     return checked(
         key,

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Finds the Akka settings with which a mesh can't keep its guarantees. */
+/** Finds the settings with which a mesh can't keep its guarantees. */
 public final class UnsupportedSettings {
   private static final String PACKAGE = "io.rankmesh.";
 
@@ -42,6 +42,7 @@ public final class UnsupportedSettings {
    */
   public static void check(Config config) {
     UnsupportedSettings found = new UnsupportedSettings(config);
+    found.problems.addAll(MissingUnits.in(config));
     found.checkActors();
     found.checkSerialization();
     found.checkNetwork();

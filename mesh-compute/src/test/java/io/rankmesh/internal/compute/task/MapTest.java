@@ -52,7 +52,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The ranks run in this JVM, so the tasks share the static fields with the test. */
-@MeshTest(settings = "mesh.max-message-size = " + MapTest.MAX_MESSAGE_BYTES)
+@MeshTest(settings = "mesh.max-message-size = " + MapTest.MAX_MESSAGE_BYTES + "B")
 class MapTest {
   static final int MAX_MESSAGE_BYTES = 60_000;
 
