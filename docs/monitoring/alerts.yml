@@ -1,9 +1,17 @@
 # Alerts for Prometheus. Every control plane node reports the whole mesh, so the rules take the maximum over the nodes.
+# They drop only the labels of a node, so each deployment has its own alerts, whichever labels tell it from the others.
 groups:
   - name: rankmesh
     rules:
       - alert: MeshControlPlaneDown
-        expr: max(mesh_control_plane_up) < 1 or absent(mesh_control_plane_up)
+        # The nodes say so, or none can be scraped, or all have left the targets within the last day, or there never was one.
+        expr: >-
+          max without (instance, pod, node) (mesh_control_plane_up) < 1
+          or max without (instance, pod, node) (up and on (job, instance) last_over_time(mesh_control_plane_up[1d])) < 1
+          or on (cluster, namespace, job) (
+          group by (cluster, namespace, job) (last_over_time(mesh_control_plane_up[1d]))
+          unless on (cluster, namespace, job) mesh_control_plane_up)
+          or on () absent(mesh_control_plane_up)
         for: 1m
         labels:
           severity: critical
@@ -14,7 +22,7 @@ groups:
             nodes with their stores within that time. If they are running, check the network between them, and their logs.
 
       - alert: MeshWorldUnhealthy
-        expr: max by (world) (mesh_world_unhealthy_seconds) > 60
+        expr: max without (instance, pod, node) (mesh_world_unhealthy_seconds) > 60
         labels:
           severity: critical
         annotations:
@@ -25,7 +33,7 @@ groups:
             the cause, use `mesh rank move`.
 
       - alert: MeshRanksRestartOften
-        expr: max by (world) (increase(mesh_rank_restarts_total[15m])) > 5
+        expr: max without (instance, pod, node) (increase(mesh_rank_restarts_total[15m])) > 5
         labels:
           severity: warning
         annotations:
@@ -36,7 +44,7 @@ groups:
             one host fail, drain it with `mesh host drain`.
 
       - alert: MeshRanksPending
-        expr: max by (world) (mesh_world_ranks{state="PENDING"}) > 0
+        expr: max without (instance, pod, node, state) (mesh_world_ranks{state="PENDING"}) > 0
         for: 10m
         labels:
           severity: warning
@@ -48,7 +56,7 @@ groups:
             If members of a service are loading, read the log of their node.
 
       - alert: MeshNodesUnresponsive
-        expr: max(mesh_nodes_unresponsive) > 0
+        expr: max without (instance, pod, node) (mesh_nodes_unresponsive) > 0
         for: 2m
         labels:
           severity: warning

@@ -1,11 +1,12 @@
 # Alerts for Prometheus on the metrics of services. Every node reports its own requests, so the rules add up the nodes.
+# They drop only the labels of a node, so each deployment has its own alerts, whichever labels tell it from the others.
 groups:
   - name: rankmesh-services
     rules:
       - alert: MeshServiceAsksFail
         expr: >-
-          sum by (world) (rate(mesh_service_asks_seconds_count{outcome=~"PARTIAL|FAILURE"}[5m]))
-          / sum by (world) (rate(mesh_service_asks_seconds_count[5m])) > 0.01
+          sum without (instance, pod, node, outcome) (rate(mesh_service_asks_seconds_count{outcome=~"PARTIAL|FAILURE"}[5m]))
+          / sum without (instance, pod, node, outcome) (rate(mesh_service_asks_seconds_count[5m])) > 0.01
         for: 5m
         labels:
           severity: critical
@@ -16,8 +17,8 @@ groups:
 
       - alert: MeshServiceRankFails
         expr: >-
-          sum by (world, rank) (rate(mesh_service_failures_total[5m]))
-          / (sum by (world, rank) (rate(mesh_service_failures_total[5m])) + sum by (world, rank) (rate(mesh_service_replies_seconds_count[5m])))
+          sum without (instance, pod, node, cause) (rate(mesh_service_failures_total[5m]))
+          / (sum without (instance, pod, node, cause) (rate(mesh_service_failures_total[5m])) + sum without (instance, pod, node) (rate(mesh_service_replies_seconds_count[5m])))
           > 0.1
         for: 5m
         labels:
@@ -30,9 +31,9 @@ groups:
 
       - alert: MeshServiceRankSlow
         expr: >-
-          sum by (world, rank) (rate(mesh_service_replies_seconds_sum[5m])) / sum by (world, rank) (rate(mesh_service_replies_seconds_count[5m]))
-          > 0.05 > on (world) group_left 5 * min by (world) (
-          sum by (world, rank) (rate(mesh_service_replies_seconds_sum[5m])) / (sum by (world, rank) (rate(mesh_service_replies_seconds_count[5m])) > 0))
+          sum without (instance, pod, node) (rate(mesh_service_replies_seconds_sum[5m])) / sum without (instance, pod, node) (rate(mesh_service_replies_seconds_count[5m]))
+          > 0.05 > ignoring (rank) group_left 5 * min without (rank) (
+          sum without (instance, pod, node) (rate(mesh_service_replies_seconds_sum[5m])) / (sum without (instance, pod, node) (rate(mesh_service_replies_seconds_count[5m])) > 0))
         for: 5m
         labels:
           severity: warning
@@ -43,7 +44,7 @@ groups:
 
       - alert: MeshServiceShardDown
         # A node that has not joined yet misses all members, so all nodes must agree.
-        expr: min by (world) (mesh_service_shards{health="DOWN"}) > 0
+        expr: min without (instance, pod, node, health) (mesh_service_shards{health="DOWN"}) > 0
         for: 3m
         labels:
           severity: critical
@@ -53,7 +54,9 @@ groups:
             `mesh world show` says whether they are loading, can't start, lack room or wait for a lost node.
 
       - alert: MeshServiceUnderReplicated
-        expr: min by (world) (sum without (health) (mesh_service_shards{health!="COMPLETE"})) > 0 unless min by (world) (mesh_service_shards{health="DOWN"}) > 0
+        expr: >-
+          min without (instance, pod, node) (sum without (health) (mesh_service_shards{health!="COMPLETE"})) > 0
+          unless min without (instance, pod, node, health) (mesh_service_shards{health="DOWN"}) > 0
         for: 10m
         labels:
           severity: warning
@@ -63,7 +66,7 @@ groups:
             Reads are still answered, but another crash may take a shard down. `mesh world show` says what the missing replicas wait for.
 
       - alert: MeshServiceMemberFails
-        expr: max by (world, rank) (mesh_service_members{state="FAILING"}) > 0
+        expr: max without (instance, pod, node, state) (mesh_service_members{state="FAILING"}) > 0
         for: 1m
         labels:
           severity: warning
@@ -73,7 +76,7 @@ groups:
             `mesh world show` names the handler or the error. Restart a rank that hangs with `mesh rank restart`.
 
       - alert: MeshServiceMemberRestartsOften
-        expr: sum by (world, rank) (increase(mesh_service_restarts_total[15m])) > 5
+        expr: sum without (instance, pod, node) (increase(mesh_service_restarts_total[15m])) > 5
         labels:
           severity: warning
         annotations:
@@ -83,7 +86,7 @@ groups:
             grows has the exceptions in its log.
 
       - alert: MeshServiceMessagesExpire
-        expr: sum by (world, rank) (rate(mesh_service_messages_expired_total[2m])) > 0
+        expr: sum without (instance, pod, node) (rate(mesh_service_messages_expired_total[2m])) > 0
         for: 5m
         labels:
           severity: warning

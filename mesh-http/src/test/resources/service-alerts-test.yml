@@ -59,3 +59,27 @@ tests:
       - expr: count by (rank) (ALERTS{alertstate="firing", alertname="MeshServiceRankSlow"})
         eval_time: 12m
         exp_samples: [{labels: '{rank="1"}', value: 1}]
+
+  - name: a busy and healthy staging hides no alert of production, and its quick ranks cause none there
+    interval: 1m
+    input_series:
+      - {series: 'mesh_service_asks_seconds_count{env="prod",pod="a",world="index",outcome="FAILURE"}', values: '0+1x20'}
+      - {series: 'mesh_service_asks_seconds_count{env="staging",pod="b",world="index",outcome="SUCCESS"}', values: '0+1000x20'}
+      - {series: 'mesh_service_failures_total{env="prod",pod="a",world="index",rank="0",cause="TIMEOUT"}', values: '0+1x20'}
+      - {series: 'mesh_service_replies_seconds_count{env="prod",pod="a",world="index",rank="0"}', values: '0+1x20'}
+      - {series: 'mesh_service_replies_seconds_sum{env="prod",pod="a",world="index",rank="0"}', values: '0+1x20'}
+      - {series: 'mesh_service_replies_seconds_count{env="staging",pod="b",world="index",rank="0"}', values: '0+1000x20'}
+      - {series: 'mesh_service_replies_seconds_sum{env="staging",pod="b",world="index",rank="0"}', values: '0+1x20'}
+      - {series: 'mesh_service_shards{env="prod",pod="a",world="index",health="DOWN"}', values: '2x20'}
+      - {series: 'mesh_service_shards{env="prod",pod="c",world="index",health="DOWN"}', values: '2x20'}
+      - {series: 'mesh_service_shards{env="test",pod="d",world="index",health="UNDER_REPLICATED"}', values: '1x20'}
+      - {series: 'mesh_service_shards{env="test",pod="d",world="index",health="DOWN"}', values: '0x20'}
+      - {series: 'mesh_service_shards{env="staging",pod="b",world="index",health="DOWN"}', values: '0x20'}
+    promql_expr_test:
+      - expr: count by (alertname, env) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="MeshServiceAsksFail", env="prod"}', value: 1}
+          - {labels: '{alertname="MeshServiceRankFails", env="prod"}', value: 1}
+          - {labels: '{alertname="MeshServiceShardDown", env="prod"}', value: 1}
+          - {labels: '{alertname="MeshServiceUnderReplicated", env="test"}', value: 1}

@@ -95,6 +95,33 @@ class MetricsTest extends HttpTest {
     }
   }
 
+  @Test
+  @DisplayName(
+      "each alert and panel drops only labels of nodes and of ours, so deployments stay apart")
+  void keepsDeploymentsApart() throws IOException {
+    for (String file : List.of("alerts.yml", "service-alerts.yml", "dashboard.json")) {
+      String queries = Files.readString(MONITORING.resolve(file));
+
+      assertThat(queries)
+          .as(file)
+          .doesNotContainPattern("\\b(sum|min|max|avg|count|quantile) ?(by )?\\(");
+      assertThat(names("(\\w+)", String.join(" ", names("without \\(([^)]*)", queries))))
+          .as(file)
+          .contains("instance", "pod", "node")
+          .isSubsetOf(
+              "instance",
+              "pod",
+              "node",
+              "world",
+              "rank",
+              "state",
+              "status",
+              "health",
+              "outcome",
+              "cause");
+    }
+  }
+
   /** Uses a node of its own, because no test can remove a service from the shared mesh. */
   private static String metricsOfAService() {
     try (IsolatedNode node =
