@@ -175,9 +175,11 @@ public final class WorldSpec {
    * Adds a file or directory that is shipped like {@linkplain #withCode code}, once to each host.
    * Requires {@link #withJvmProcs} or {@link #withProgram}.
    *
-   * <p>Each proc gets its own executable copy under the original name, in a directory that is
-   * deleted when the proc exits. A program runs in that directory. Code in a JVM proc calls {@link
-   * io.rankmesh.actor.ActorRuntime#file}.
+   * <p>Each proc gets its own executable copy under the original name, in a new directory below
+   * {@code mesh.code.rank-directory}. A program runs in that directory. Code in a JVM proc calls
+   * {@link io.rankmesh.actor.ActorRuntime#file}. When the proc exits, its unchanged copies are
+   * deleted. What it has created or changed stays on its host, and a {@link
+   * io.rankmesh.admin.WorldEvent.ProcWarning} says where.
    */
   public WorldSpec withFile(Path file) {
     return with(copy -> copy.files = Stream.concat(files.stream(), Stream.of(file)).toList());

@@ -68,7 +68,8 @@ public interface ActorRuntime {
 
   /**
    * Returns this JVM proc's own copy of a file or directory that was shipped with {@code
-   * WorldSpec.withFile} or {@code mesh run --file}. The copy is deleted when the proc exits.
+   * WorldSpec.withFile} or {@code mesh run --file}. The copy is deleted when the proc exits, unless
+   * it was changed.
    *
    * @param name the last part of the path that was shipped, such as {@code model.onnx}
    * @throws IllegalArgumentException if the proc has no such file; the message lists its files

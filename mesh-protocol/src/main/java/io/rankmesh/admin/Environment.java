@@ -118,8 +118,8 @@ public sealed interface Environment {
    * @param hasInput whether rank 0 reads the input that a client sends. All other programs have an
    *     empty standard input, and so does rank 0 after a restart.
    * @param files files for the working directory, with distinct names. They must have been uploaded
-   *     to the control plane nodes. The program then runs in a new directory, which is deleted
-   *     afterwards.
+   *     to the control plane nodes. The program then runs in a new directory, which keeps what the
+   *     program writes.
    */
   @JsonTypeName("environment.exec")
   record Exec(

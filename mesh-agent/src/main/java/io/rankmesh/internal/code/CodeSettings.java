@@ -3,12 +3,16 @@ package io.rankmesh.internal.code;
 import com.typesafe.config.Config;
 import io.rankmesh.internal.os.Platform;
 import io.rankmesh.internal.os.PrivateDirectory;
+import io.rankmesh.internal.os.TemporaryFiles;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.settings.ToleratedSilence;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Settings for the code of applications, from the section {@code mesh.code}.
@@ -32,6 +36,27 @@ public record CodeSettings(Path cache, long cacheBytes, Duration transferTimeout
             .resolve(Platform.MACHINE),
         in.bytes("cache-size", 1, Long.MAX_VALUE),
         transferTimeout(root));
+  }
+
+  /**
+   * Returns the places for each {@link RankDirectory}, of which a host uses the first that it can
+   * write. None is a cache, which users may delete. A container may have no state directory or no
+   * home.
+   */
+  public static List<Path> rankDirectories(Config root, Map<String, String> variables) {
+    String chosen = Settings.at(root, "mesh.code").text("rank-directory");
+    if (!chosen.isEmpty()) {
+      return List.of(Path.of(chosen));
+    }
+    String home = variables.getOrDefault("HOME", System.getProperty("user.home"));
+    return Stream.of(
+            Path.of(variables.getOrDefault("XDG_STATE_HOME", ""), "rankmesh", "ranks"),
+            Path.of(home, ".local", "state", "rankmesh", "ranks"),
+            TemporaryFiles.directory()
+                .toAbsolutePath()
+                .resolve("rankmesh-ranks-" + PrivateDirectory.user()))
+        .filter(Path::isAbsolute)
+        .toList();
   }
 
   /** Returns how long a transfer may make no progress. */

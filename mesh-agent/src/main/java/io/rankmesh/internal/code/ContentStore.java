@@ -79,7 +79,8 @@ public final class ContentStore implements AutoCloseable {
 
   /**
    * Opens the first store below {@code parent} that no process uses. No other machine may use that
-   * directory. Deletes partial jars, and the {@link ProgramFiles} of a host that has crashed.
+   * directory. Deletes partial jars, and the copies in each {@link RankDirectory} of a host that
+   * has crashed.
    *
    * @param maxBytes maximum size of all jars. They also leave at least as much of the disk free as
    *     they take.
@@ -88,11 +89,13 @@ public final class ContentStore implements AutoCloseable {
   public static ContentStore open(Path parent, long maxBytes, InstantSource clock)
       throws IOException {
     ContentStore store = new ContentStore(parent, maxBytes, clock);
-    String leftovers = "{*" + PART + "," + ProgramFiles.PREFIX + "*}";
-    store
-        .locked(() -> PrivateDirectory.list(store.directory, leftovers))
-        .forEach(ProgramFiles::delete);
+    store.endingIn(PART).forEach(ProgramFiles::delete);
+    store.endingIn(RankDirectory.RECEIPT).forEach(RankDirectory::deleteCopiesOf);
     return store;
+  }
+
+  private List<Path> endingIn(String suffix) throws IOException {
+    return locked(() -> PrivateDirectory.list(directory, "*" + suffix));
   }
 
   /** Runs an operation in a directory that exists and belongs to this store. */

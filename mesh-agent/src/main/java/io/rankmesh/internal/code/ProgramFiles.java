@@ -3,7 +3,6 @@ package io.rankmesh.internal.code;
 import io.rankmesh.admin.CodeJar;
 import io.rankmesh.internal.error.FileErrors;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcIncarnation;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,16 +16,10 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * The directories in which processes get the files of their world. A program runs in its directory.
+ * Copies the files of a world into the {@link RankDirectory} of a process, and finds them there.
  * Each start of a process has its own copies, which it may change.
- *
- * <p>The directories are inside the {@link ContentStore} of the node. If the node crashes, the next
- * one deletes them.
  */
 public final class ProgramFiles {
-  /** Prefix of the directory names. */
-  static final String PREFIX = "run-";
-
   /** Environment variable with the directory of a JVM proc; empty if it has no files. */
   public static final String DIRECTORY = "MESH_FILES";
 
@@ -57,14 +50,11 @@ public final class ProgramFiles {
   }
 
   /**
-   * Copies files to a new directory. Their owner may execute them.
+   * Copies files to an empty directory. Their owner may execute them.
    *
    * @param stored the content of the files, in the same order
-   * @return the directory
    */
-  public static Path copy(ProcIncarnation proc, List<CodeJar> files, List<Path> stored)
-      throws IOException {
-    Path directory = Files.createDirectory(directory(proc, stored));
+  static void copy(List<CodeJar> files, List<Path> stored, Path directory) throws IOException {
     for (int i = 0; i < files.size(); i++) {
       String name = files.get(i).name();
       try (InputStream content = Files.newInputStream(stored.get(i))) {
@@ -75,11 +65,6 @@ public final class ProgramFiles {
         }
       }
     }
-    return directory;
-  }
-
-  private static Path directory(ProcIncarnation proc, List<Path> stored) {
-    return stored.get(0).resolveSibling(PREFIX + proc.agentName());
   }
 
   private static void unpack(InputStream content, Path directory) throws IOException {
@@ -107,16 +92,7 @@ public final class ProgramFiles {
     file.toFile().setExecutable(true);
   }
 
-  /**
-   * Deletes the directory of a process that has exited.
-   *
-   * @param stored the content of its files
-   */
-  public static void delete(ProcIncarnation proc, List<Path> stored) {
-    delete(directory(proc, stored));
-  }
-
-  /** Deletes a file or directory on a best-effort basis. The next node retries. */
+  /** Deletes a file or directory on a best-effort basis. */
   static void delete(Path path) {
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
       File[] inside = path.toFile().listFiles();

@@ -18,6 +18,7 @@ import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodePolicy;
 import io.rankmesh.internal.code.CodeSettings;
 import io.rankmesh.internal.code.ProgramFiles;
+import io.rankmesh.internal.code.RankDirectory;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.host.HostAgentCommand.ChildExited;
@@ -97,6 +98,7 @@ final class ChildLauncher {
   private final HostHealth health;
   private final ProcConfig config;
   private final ApplicationClassPath ownCode;
+  private final List<Path> rankDirectories;
   private final LeasedProcs leased;
   private final OutputStore outputs;
   private final StartLimiter starts;
@@ -133,6 +135,7 @@ final class ChildLauncher {
     this.starts = new StartLimiter(setup.settings().concurrentStarts());
     Config settings = context.getSystem().settings().config();
     this.config = new ProcConfig(settings);
+    this.rankDirectories = CodeSettings.rankDirectories(settings, System.getenv());
     this.health =
         new HostHealth(
             setup.node(),
@@ -266,9 +269,13 @@ final class ChildLauncher {
     // Load the code again: the cache may have been deleted while the proc waited to start.
     CompletableFuture<List<Path>> code = admitted.thenCompose(earlier -> code(launch));
     Futures.always(code, () -> admitted.cancel(false));
+    CompletableFuture<Optional<RankDirectory>> directory =
+        code.thenApplyAsync(jars -> copyFiles(launch, jars), blocking);
     CompletableFuture<ChildProcess> launched =
-        code.thenApplyAsync(
-            jars -> launchNow(launches, jars, localRanks, allocation, output), blocking);
+        directory.thenCombineAsync(
+            code,
+            (copies, jars) -> launchNow(launches, jars, copies, localRanks, allocation, output),
+            blocking);
     launched.whenComplete((process, failure) -> {
       if (failure != null) {
         output.close();
@@ -278,7 +285,9 @@ final class ChildLauncher {
     if (!launch.environment().files().isEmpty()) {
       exit =
           Futures.always(
-              exit, () -> code.thenAccept(files -> ProgramFiles.delete(proc, files)), blocking);
+              exit,
+              () -> directory.thenAccept(copies -> deleteCopies(proc, copies.orElseThrow())),
+              blocking);
     }
     exit =
         Futures.always(
@@ -391,10 +400,35 @@ final class ChildLauncher {
     return jars;
   }
 
+  /** Creates the directory of a process whose world has files. Blocks while it copies them. */
+  private Optional<RankDirectory> copyFiles(Launch launch, List<Path> code) {
+    List<CodeJar> files = launch.environment().files();
+    if (files.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Path> stored = code.subList(code.size() - files.size(), code.size());
+    try {
+      return Optional.of(
+          RankDirectory.create(launch.proc(), files, stored, rankDirectories, WallClock.now()));
+    } catch (IOException e) {
+      throw new CompletionException(e);
+    }
+  }
+
+  /** Says where the results of a process are, before its exit makes clients stop listening. */
+  private void deleteCopies(ProcIncarnation proc, RankDirectory directory) {
+    String left = directory.deleteCopies();
+    if (!left.isEmpty()) {
+      String host = Addresses.hostAndPort(setup.node());
+      warn(proc, "has left %s in %s on host %s".formatted(left, directory.path(), host));
+    }
+  }
+
   /** Launches a process. Blocks while it reads and writes files. */
   private ChildProcess launchNow(
       List<Launch> launches,
       List<Path> jars,
+      Optional<RankDirectory> rankDirectory,
       Map<ProcId, Integer> localRanks,
       Allocation allocation,
       ProcessOutput output) {
@@ -404,16 +438,9 @@ final class ChildLauncher {
     Optional<LeasePeriod> period = leased.period(launch.proc());
     Map<String, String> variables = new HashMap<>();
     List<String> command = new ArrayList<>();
-    List<CodeJar> files = launch.environment().files();
-    int firstFile = jars.size() - files.size();
+    int firstFile = jars.size() - launch.environment().files().size();
+    Optional<String> copies = rankDirectory.map(directory -> directory.path().toString());
     try {
-      Optional<String> copies =
-          files.isEmpty()
-              ? Optional.empty()
-              : Optional.of(
-                  ProgramFiles.copy(launch.proc(), files, jars.subList(firstFile, jars.size()))
-                      .toAbsolutePath()
-                      .toString());
       if (launch.environment() instanceof Exec program) {
         Optional<String> directory =
             copies.or(() -> program.directory().map(NativeText::fromPortable));

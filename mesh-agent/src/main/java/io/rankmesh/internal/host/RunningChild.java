@@ -80,7 +80,7 @@ sealed interface RunningChild {
    * arrived yet, and otherwise signals the process as soon as it has been launched.
    *
    * @param code the jars or files of the process's world
-   * @param exit completes when the process has exited and its working directory is deleted
+   * @param exit completes when the process has exited and its copies of shipped files are deleted
    * @param blocking executor for blocking calls
    * @param agentInHost the agent of a program that is ready; a JVM proc has its agent inside
    */

@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.rankmesh.admin.CodeJar;
 import io.rankmesh.internal.os.PrivateDirectory;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcIncarnation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -124,17 +127,28 @@ class ContentStoreTest {
   }
 
   @Test
-  @DisplayName("the next host deletes the files of programs after a crash")
-  void deletesTheFilesOfProgramsAfterACrash() throws IOException {
+  @DisplayName(
+      "HA-42: after a crash, the next host deletes a program's copies, and not its results")
+  void deletesTheCopiesOfProgramsAfterACrash() throws IOException {
+    Path run = runningProgram();
+    Path result = Files.writeString(run.resolve("model.txt"), "weights");
     store.close();
-    Path run = directory.resolve("code/0/run-train-0-1");
-    Files.createDirectories(run.resolve("library/deep"));
-    Files.createSymbolicLink(run.resolve("link"), directory);
 
     store = openStore();
 
-    assertThat(run).doesNotExist();
-    assertThat(directory).exists();
+    assertThat(PrivateDirectory.list(run, "*")).containsExactly(result);
+    assertThat(directory.resolve("code/0")).isDirectoryNotContaining("glob:**/*.copies");
+  }
+
+  private Path runningProgram() throws IOException {
+    CodeJar file = add('a', 10);
+    return RankDirectory.create(
+            new ProcIncarnation(ProcId.parse("train[0]"), 1),
+            List.of(file),
+            List.of(store.find(file).orElseThrow()),
+            List.of(directory.resolve("ranks")),
+            Instant.parse("2027-01-01T00:00:00Z"))
+        .path();
   }
 
   @Test
@@ -238,12 +252,12 @@ class ContentStoreTest {
   @DisabledOnOs(OS.WINDOWS)
   void keepsTheFilesOfRunningProgramsIfOnlyItsLockIsDeleted() throws IOException {
     Path file = store.find(add('a', 10)).orElseThrow();
-    Path running = Files.createDirectory(file.resolveSibling(ProgramFiles.PREFIX + "train"));
+    Path running = runningProgram();
     Files.delete(file.resolveSibling("lock"));
 
     add('b', 10);
 
-    assertThat(running).exists();
+    assertThat(running).isNotEmptyDirectory();
     assertThat(file.resolveSibling("lock")).exists();
   }
 

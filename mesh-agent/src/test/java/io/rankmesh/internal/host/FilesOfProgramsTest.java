@@ -11,6 +11,7 @@ import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.internal.code.ClassPathJars;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodeSettings;
+import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.internal.protocol.CodeMessage;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.testing.TestKits;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,7 +58,12 @@ class FilesOfProgramsTest {
   private void start(String acceptCode) {
     kit =
         TestKits.create(
-            ConfigFactory.parseString("mesh.host.accept-code = " + acceptCode)
+            ConfigFactory.parseMap(
+                    Map.of(
+                        "mesh.host.accept-code",
+                        acceptCode,
+                        "mesh.code.rank-directory",
+                        directory.resolve("ranks").toString()))
                 .withFallback(TestHost.config()));
     keeper = kit.createTestProbe(CodeMessage.class);
     CodeSettings settings =
@@ -96,19 +103,35 @@ class FilesOfProgramsTest {
             "./no-text",
             "./run.sh",
             "original");
-    assertThat(directory.resolve("cache/0")).isDirectoryNotContaining("glob:**/run-*");
+    assertThat(directory.resolve("cache/0")).isDirectoryNotContaining("glob:**/*.copies");
   }
 
   @Test
-  @DisplayName("each program runs in a new directory with its own files, deleted at its end")
+  @DisplayName("each program runs in a new directory with its own files")
   void eachProgramHasItsOwnFiles() throws IOException {
     start("on");
     host.spawn(new Exec("true", List.of()).withFiles(files.jars()), TestHost.TRAIN, 2);
     serveFiles();
     host.exits.expectMessage(TestHost.exited(TestHost.TRAIN.proc(2), new Exited(0)));
+    assertThat(directory.resolve("ranks")).isEmptyDirectory();
 
     runs(0);
     runs(1);
+  }
+
+  @Test
+  @DisplayName("HA-42: a file that a program has written survives it, and the host says where")
+  void whatAProgramHasWrittenSurvivesIt() throws IOException {
+    start("on");
+    host.spawn(TestHost.sh("echo weights >model.txt").withFiles(files.jars()), TestHost.TRAIN, 0);
+    serveFiles();
+    host.exits.expectMessage(TestHost.exited(PROC, new Exited(0)));
+
+    String warning = host.warnings.receiveMessage().warning();
+    Path kept = PrivateDirectory.list(directory.resolve("ranks"), "train-rank0-*").getFirst();
+    assertThat(PrivateDirectory.list(kept, "*")).containsExactly(kept.resolve("model.txt"));
+    assertThat(kept.resolve("model.txt")).hasContent("weights");
+    assertThat(warning).startsWith("has left model.txt in " + kept + " on host ");
   }
 
   @Test

@@ -49,8 +49,8 @@ public final class ProgramOptions {
       names = "--file",
       paramLabel = "PATH",
       description =
-          "File or directory to ship to the hosts. A program then runs in a temporary"
-              + " directory with these files, and a JVM proc finds them with file(NAME). Repeatable.",
+          "File or directory to ship to the hosts. A program then runs in a new"
+              + " directory with these files, which keeps what it writes. A JVM proc finds them with file(NAME). Repeatable.",
       converter = ExistingFile.class)
   private List<Path> files = List.of();
 
