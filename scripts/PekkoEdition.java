@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -15,10 +17,51 @@ import java.util.stream.Stream;
  * <p>Usage: {@code java PekkoEdition.java CHECKOUT TARGET}. The target is replaced.
  */
 public final class PekkoEdition {
-  private static final String PEKKO = "1.6.0";
-  private static final String PEKKO_HTTP = "1.3.0";
+  private static final String PEKKO = "1.7.1";
+  private static final String PEKKO_HTTP = "1.4.2";
   private static final String PEKKO_MANAGEMENT = "1.2.1";
   private static final String PEKKO_JDBC = "1.1.1";
+
+  /**
+   * The release whose BOM and test kit the build uses, because some Maven mirrors lack those of
+   * {@link #PEKKO}. Neither is in the distribution.
+   */
+  private static final String PEKKO_BOM = "1.7.0";
+
+  /**
+   * The modules that the build raises above that BOM, besides those that its POM manages itself.
+   */
+  private static final String RAISED =
+      Stream.of(
+              "actor",
+              "actor-typed",
+              "cluster",
+              "cluster-sharding",
+              "cluster-sharding-typed",
+              "cluster-tools",
+              "cluster-typed",
+              "coordination",
+              "discovery",
+              "persistence",
+              "persistence-query",
+              "persistence-typed",
+              "pki",
+              "protobuf-v3",
+              "remote",
+              "slf4j",
+              "stream",
+              "stream-typed")
+          .map(
+              """
+              <dependency>
+                <groupId>org.apache.pekko</groupId>
+                <artifactId>pekko-%s_${scala.binary.version}</artifactId>
+                <version>${pekko.version}</version>
+              </dependency>
+              """
+                  ::formatted)
+          .collect(Collectors.joining())
+          .indent(6);
 
   /** Build output, and what generates or tests the edition from outside. */
   private static final Set<String> SKIPPED =
@@ -36,6 +79,10 @@ public final class PekkoEdition {
           new Rule(
               "com\\.(typesafe|lightbend)\\.akka(\\.management|\\.discovery)?", "org.apache.pekko"),
           new Rule("\\b2\\.8\\.5\\b", PEKKO),
+          new Rule(
+              "(?s)(akka-bom_\\$\\{scala.binary.version}</artifactId>\\s*<version>)[^<]+(.*?</dependency>\\n)",
+              "$1" + PEKKO_BOM + "$2" + Matcher.quoteReplacement(RAISED)),
+          new Rule("<mesh.test.jvm>", "$0-Dpekko.fail-mixed-versions=off "),
           new Rule("(<akka-http\\.version>)[^<]+", "$1" + PEKKO_HTTP),
           new Rule("(<akka-management\\.version>)[^<]+", "$1" + PEKKO_MANAGEMENT),
           new Rule("(<akka-persistence-jdbc\\.version>)[^<]+", "$1" + PEKKO_JDBC),
