@@ -20,7 +20,7 @@ public final class HttpOptions {
       paramLabel = "[HOST:]PORT",
       description =
           "Serve the web page, API, metrics and health checks, on loopback unless HOST is"
-              + " given. Port 0 selects a free port. Prints a login URL.")
+              + " given. Port 0 selects a free port. Prints how to log in.")
   private Optional<String> address = Optional.empty();
 
   @Option(
@@ -52,13 +52,13 @@ public final class HttpOptions {
       return Optional.empty();
     }
     MeshHttp server = MeshHttp.start(mesh);
-    String login =
-        isTerminal.getAsBoolean()
-            ? "paste this URL into a browser: " + server.loginUrl()
-            : "enter that token at " + server.loginUrl().resolve("/");
     lines.accept("serving HTTP at " + server.address());
     lines.accept("the HTTP token is in " + server.tokenFile());
-    lines.accept("to log in, " + login);
+    if (isTerminal.getAsBoolean()) {
+      // Not in a URL, because a click would show it to all users in the browser's command line.
+      lines.accept("the token is " + server.token());
+    }
+    lines.accept("to log in, enter that token at " + server.loginUrl().resolve("/"));
     return Optional.of(server);
   }
 }

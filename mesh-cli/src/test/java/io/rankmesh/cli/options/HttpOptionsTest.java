@@ -50,7 +50,8 @@ class HttpOptionsTest {
         HttpOptions.serve(Mesh.get(node), lines::add, () -> isTerminal).orElseThrow()) {
       assertThat(lines)
           .filteredOn(line -> line.contains(server.token()))
-          .hasSize(isTerminal ? 1 : 0);
+          .hasSize(isTerminal ? 1 : 0)
+          .noneMatch(line -> line.contains("://"));
     }
   }
 }
