@@ -197,17 +197,19 @@ public final class Backups {
   }
 
   private List<Bucket> buckets(Path source, Path root) throws IOException {
+    List<Bucket> buckets;
+    try {
+      Map<String, byte[]> files = StoreDirectory.read(root, DiskStore.BUCKETS, version);
+      buckets = DiskStore.buckets(DiskStore.load(system, root, files));
+    } catch (MeshException e) {
+      throw new MeshException(source + " can't be restored: " + e.getMessage());
+    }
     if (!StoreDirectory.exists(root)) {
       throw new MeshException(
           source
               + " does not have the state of a mesh; name a file of `mesh backup`, or the directory that a node had as --store");
     }
-    try {
-      Map<String, byte[]> files = StoreDirectory.read(root, DiskStore.BUCKETS, version);
-      return DiskStore.buckets(DiskStore.load(system, root, files));
-    } catch (MeshException e) {
-      throw new MeshException(source + " can't be restored: " + e.getMessage());
-    }
+    return buckets;
   }
 
   /**

@@ -7,6 +7,8 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
+import com.fasterxml.jackson.databind.exc.InvalidFormatException;
+import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import io.rankmesh.MeshException;
 import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.internal.protocol.StoredData;
@@ -136,13 +138,20 @@ final class DiskStore {
             ? StoredData.StoreId.class
             : file.endsWith(TERM) ? StoredData.Term.class : Bucket.class;
     Try<? extends StoredData> read = serialization.deserialize(bytes, type);
-    if (read.isFailure()) {
-      String reason =
-          String.valueOf(read.failed().get().getMessage()).lines().findFirst().orElse("");
-      throw StoreDirectory.refusal(
-          file, "this version can't read the file: " + reason, "start the version that wrote it");
+    if (read.isSuccess()) {
+      return read.get();
     }
-    return read.get();
+    // The checksum was right, and no variant is ever removed, so an unknown one is a newer one.
+    throw switch (read.failed().get()) {
+      case InvalidTypeIdException e when e.getTypeId() != null -> newer(file, e.getTypeId());
+      case InvalidFormatException e when e.getTargetType().isEnum() -> newer(file, e.getValue());
+      case Throwable other -> StoreDirectory.unreadable(file, other);
+    };
+  }
+
+  private static MeshException newer(Path file, Object variant) {
+    return StoreDirectory.newer(
+        file, "contains \"%s\", which this version does not know".formatted(variant));
   }
 
   private Behavior<Command> running() {

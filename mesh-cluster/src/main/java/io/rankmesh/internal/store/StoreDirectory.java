@@ -7,6 +7,7 @@ import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.Closeable;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.zip.CRC32C;
 
@@ -33,6 +35,9 @@ import java.util.zip.CRC32C;
  * the disk, and then the file is renamed. So a crash leaves the old value or the new one. Each file
  * has a checksum. A file that is corrupt or missing is refused, and never mistaken for an unknown
  * value.
+ *
+ * <p>The header of each file has the protocol of its value. A value of an earlier protocol is
+ * migrated when it is read, so a store is valid with any mix of old and new files.
  */
 public final class StoreDirectory implements AutoCloseable {
   private static final long MAGIC = 0x72616e6b6d657368L; // "rankmesh"
@@ -89,7 +94,8 @@ public final class StoreDirectory implements AutoCloseable {
 
   /**
    * Creates or opens a directory, and reads all its values. Deletes temporary files that a crash
-   * has left.
+   * has left. The files of an earlier protocol are only replaced by the first {@link #flush}, so
+   * the earlier version can still use the store of a node that has failed to join.
    *
    * @param names the names of all values
    * @param version the version of this program, which reads the values of its own protocol and of
@@ -125,10 +131,15 @@ public final class StoreDirectory implements AutoCloseable {
   /** Reads all values. Releases the lock if that fails. */
   private StoreDirectory load() throws IOException {
     try {
+      values.putAll(read(directory, names, version));
+      for (String name : values.keySet()) {
+        if (protocolOf(directory.resolve(name)).orElse(0) < version.protocol()) {
+          unwritten.add(name);
+        }
+      }
       for (Path left : PrivateDirectory.list(directory, "*" + TEMPORARY)) {
         Files.delete(left);
       }
-      values.putAll(read(directory, names, version));
       return this;
     } catch (IOException | MeshException e) {
       close();
@@ -137,18 +148,20 @@ public final class StoreDirectory implements AutoCloseable {
   }
 
   /**
-   * Returns the values in a directory of any file system, without locking or changing it.
+   * Returns the values in a directory of any file system, in the current format, without locking or
+   * changing it.
    *
    * @throws MeshException if a file is corrupt, missing or from a later protocol
    */
   static Map<String, byte[]> read(Path directory, List<String> names, MeshVersion version)
       throws IOException {
+    requireNotNewer(directory, version);
     Map<String, byte[]> values = new LinkedHashMap<>();
     boolean isComplete = exists(directory);
     for (String name : names) {
       Path file = directory.resolve(name);
       if (Files.exists(file)) {
-        values.put(name, content(file, Files.readAllBytes(file), version));
+        values.put(name, content(file, Files.readAllBytes(file)));
       } else if (isComplete) {
         throw refusal(file, "the file is missing", START_EMPTY);
       }
@@ -168,28 +181,80 @@ public final class StoreDirectory implements AutoCloseable {
     return files;
   }
 
-  private static byte[] content(Path file, byte[] all, MeshVersion version) throws IOException {
+  /**
+   * Refuses a directory with any file of a later protocol. Call this before judging its other
+   * files, which a later protocol may name or write differently.
+   *
+   * @throws MeshException if there is such a file
+   */
+  public static void requireNotNewer(Path directory, MeshVersion version) {
+    try {
+      for (Path file : PrivateDirectory.list(directory, "*")) {
+        int protocol = protocolOf(file).orElse(version.protocol());
+        if (protocol > version.protocol()) {
+          throw newer(file, "has protocol %s, and this is %s".formatted(protocol, version));
+        }
+      }
+    } catch (IOException _) {
+      // A new node has no directory yet. Any other error is reported when the values are read.
+    }
+  }
+
+  /** Returns the protocol in the header of a file; empty if no such header can be read. */
+  private static OptionalInt protocolOf(Path file) {
+    // Closing the lock file would release this process's lock on it.
+    if (file.endsWith(LOCK) || !Files.isRegularFile(file)) {
+      return OptionalInt.empty();
+    }
+    try (DataInputStream header = new DataInputStream(Files.newInputStream(file))) {
+      return header.readLong() == MAGIC ? OptionalInt.of(header.readInt()) : OptionalInt.empty();
+    } catch (IOException _) {
+      return OptionalInt.empty();
+    }
+  }
+
+  /**
+   * Returns the error about a file of a newer version.
+   *
+   * @param evidence completes the sentence "The file ..."
+   */
+  static MeshException newer(Path file, String evidence) {
+    String writer;
+    try {
+      writer = "mesh " + Files.readString(file.resolveSibling(RELEASE));
+    } catch (IOException _) {
+      writer = "mesh";
+    }
+    return refusal(
+        file,
+        "the file is from a newer version of Rankmesh: it " + evidence,
+        "use the build of %s that wrote it, or a later one".formatted(writer));
+  }
+
+  /** Returns the error about an intact file whose value can't be decoded. */
+  static MeshException unreadable(Path file, Throwable cause) {
+    String reason = String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
+    return refusal(
+        file, "this version can't read the file: " + reason, "start the version that wrote it");
+  }
+
+  private static byte[] content(Path file, byte[] all) {
     ByteBuffer header = ByteBuffer.wrap(all);
     if (all.length < HEADER || header.getLong() != MAGIC) {
       throw refusal(file, "the file is corrupt, or is not a control plane file", START_EMPTY);
     }
     int protocol = header.getInt();
-    if (protocol > version.protocol()) {
-      Path release = file.resolveSibling(RELEASE);
-      String writer = Files.exists(release) ? Files.readString(release) : "of a later version";
-      throw refusal(
-          file,
-          "the file is from %s, and this is %s"
-              .formatted(new MeshVersion(writer, protocol), version),
-          "start the version that wrote it");
-    }
     int length = header.getInt();
     int checksum = header.getInt();
     byte[] content = Arrays.copyOfRange(all, HEADER, all.length);
     if (content.length != length || checksum(content) != checksum) {
       throw refusal(file, "the file is corrupt (checksum mismatch)", START_EMPTY);
     }
-    return content;
+    try {
+      return protocol <= Protocol2.NUMBER ? Protocol2.migrate(content) : content;
+    } catch (IOException e) {
+      throw unreadable(file, e);
+    }
   }
 
   /** Returns an error about a file that can't be used. */

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StoreDirectoryTest {
   private static final List<String> NAMES = List.of("one", "two");
 
-  private static final MeshVersion VERSION = new MeshVersion("0.2.0", 1);
+  private static final MeshVersion VERSION = new MeshVersion("0.2.0", 3);
 
   @TempDir private Path parent;
   private Path path;
@@ -190,8 +190,8 @@ class StoreDirectoryTest {
     }
 
     refuses(
-        "one: the file is from mesh 0.3.0 (protocol 2), and this is mesh 0.2.0 (protocol 1); start the"
-            + " version that wrote it");
+        ": the file is from a newer version of Rankmesh: it has protocol 4, and this is mesh 0.2.0"
+            + " (protocol 3); use the build of mesh 0.3.0 that wrote it, or a later one");
   }
 
   @Test
@@ -202,7 +202,7 @@ class StoreDirectoryTest {
 
     assertThat(HexFormat.of().formatHex(Files.readAllBytes(path.resolve("one"))))
         .as("the magic number, protocol, length, checksum and content. " + remedy)
-        .isEqualTo("72616e6b6d657368" + "00000001" + "00000003" + "364b3fb7" + "616263");
+        .isEqualTo("72616e6b6d657368" + "00000003" + "00000003" + "364b3fb7" + "616263");
     assertThat(path.toFile().list()).as(remedy).contains("complete", "release", "lock");
     assertThat(DiskStore.FILES)
         .as(remedy)
@@ -218,6 +218,23 @@ class StoreDirectoryTest {
       refuses(": another process is using the directory; use another directory, or `off`");
     }
     open().close();
+  }
+
+  @Test
+  @DisplayName("SA-19: other processes still find the directory locked after its files were read")
+  @EnabledOnOs(OS.LINUX)
+  void keepsTheLockOfTheOperatingSystem() throws IOException {
+    try (StoreDirectory _ = open()) {
+      List<String> descriptions = new ArrayList<>();
+      for (Path descriptor : PrivateDirectory.list(Path.of("/proc/self/fd"), "*")) {
+        if (descriptor.toFile().getCanonicalPath().startsWith(path.toRealPath().toString())) {
+          descriptions.add(
+              Files.readString(Path.of("/proc/self/fdinfo/" + descriptor.getFileName())));
+        }
+      }
+
+      assertThat(descriptions).anyMatch(text -> text.contains("lock:"));
+    }
   }
 
   @Test
