@@ -12,6 +12,7 @@ import io.rankmesh.internal.discovery.FormerCluster;
 import io.rankmesh.internal.discovery.JoinReporter;
 import io.rankmesh.internal.discovery.SeedJoiner;
 import io.rankmesh.internal.downing.MeshDowning;
+import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.internal.settings.DowningProviders;
 import io.rankmesh.internal.store.StoreDirectory;
 import io.rankmesh.internal.store.StoreSettings;
@@ -58,6 +59,7 @@ public final class ClusterEntry {
     }
 
     Optional<Path> store = StoreSettings.from(config).directory().filter(path -> isControlPlane);
+    store.ifPresent(it -> StoreDirectory.requireNotNewer(it, MeshVersion.of(config)));
     this.file = store.map(FormerClusterFile::in);
     this.former = file.map(FormerClusterFile::read).orElse(FormerCluster.NONE);
     this.isNew = store.filter(StoreDirectory::exists).isEmpty();
