@@ -20,10 +20,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.KeyStoreException;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The keys for Artery's mutual TLS: a directory with one key pair and its self-signed certificate.
@@ -38,11 +43,19 @@ import java.util.UUID;
  * }</pre>
  *
  * <p>The static methods block. They throw an {@link IllegalArgumentException} that states the
- * remedy if the keys are missing, damaged or accessible to other users.
+ * remedy if the keys are missing, damaged, from a newer version or accessible to other users.
  */
 public final class TlsKeys {
   private static final String FILE = "mesh.p12";
   private static final String ALIAS = "mesh";
+
+  /**
+   * The version of the keys' format. It is in the subject of the certificate, so that it is copied
+   * with the keys. Keys without it have version 1.
+   */
+  private static final int VERSION = 1;
+
+  private static final Pattern VERSION_IN_SUBJECT = Pattern.compile("OU=rankmesh-keys-(\\d{1,9})");
 
   /**
    * The password of the key store, which the PKCS #12 format requires. It is not a secret: file
@@ -56,7 +69,9 @@ public final class TlsKeys {
    * a public password, it would only delay the start of each node.
    */
   private static final String KEYTOOL_OPTIONS =
-      "-genkeypair -keyalg EC -groupname secp256r1 -dname CN=Rankmesh -storetype PKCS12"
+      "-genkeypair -keyalg EC -groupname secp256r1 -storetype PKCS12"
+          + " -dname CN=Rankmesh,OU=rankmesh-keys-"
+          + VERSION
           + " -startdate 1970/01/02 -validity 100000 -J-XX:TieredStopAtLevel=1"
           + " -J-Dkeystore.pkcs12.keyPbeIterationCount=1"
           + " -J-Dkeystore.pkcs12.certPbeIterationCount=1"
@@ -196,7 +211,9 @@ public final class TlsKeys {
                     + " and still secret, run `chown -R %s %s && chmod -R go= %3$s`")
                 .formatted(directory, PrivateDirectory.user(), exposed));
       }
-      if (!KeyStore.getInstance(real.toFile(), PASSWORD.toCharArray()).isKeyEntry(ALIAS)) {
+      KeyStore keys = KeyStore.getInstance(real.toFile(), PASSWORD.toCharArray());
+      requireNotNewer(directory, keys);
+      if (!keys.isKeyEntry(ALIAS)) {
         throw new IOException(FILE + " has no private key");
       }
       return new TlsKeys(directory.toAbsolutePath(), real);
@@ -205,6 +222,21 @@ public final class TlsKeys {
           "keys %s: can't be read: %s; use an intact copy that belongs to user %s"
               .formatted(directory, Throwables.message(e), PrivateDirectory.user()),
           e);
+    }
+  }
+
+  private static void requireNotNewer(Path directory, KeyStore keys) throws KeyStoreException {
+    for (String alias : Collections.list(keys.aliases())) {
+      if (keys.getCertificate(alias) instanceof X509Certificate certificate) {
+        Matcher version =
+            VERSION_IN_SUBJECT.matcher(certificate.getSubjectX500Principal().getName());
+        if (version.find() && Integer.parseInt(version.group(1)) > VERSION) {
+          throw new IllegalArgumentException(
+              ("keys %s: they are from a newer version of Rankmesh: they have format %s, and this"
+                      + " version reads up to %s; use the version that created them, or a later one")
+                  .formatted(directory, version.group(1), VERSION));
+        }
+      }
     }
   }
 

@@ -8,10 +8,14 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.internal.launch.NodeConfig;
 import io.rankmesh.testing.Waiting;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TlsKeysTest {
   private static final String FILE = "mesh.p12";
+  private static final Path FROZEN = Path.of("src/test/frozen");
   private static final String MUTUAL =
       "akka.remote.artery.ssl.config-ssl-engine.require-mutual-authentication";
   private static final TlsKeys KEYS = TlsKeys.temporary();
@@ -102,6 +107,45 @@ class TlsKeysTest {
         .isThrownBy(() -> TlsKeys.create(directory))
         .withMessageStartingWith("keys " + directory + ": can't be read");
     assertThat(file).hasContent("damaged");
+  }
+
+  @Test
+  @DisplayName("SY-15: the keys of an earlier build are used as they are, and outlive their users")
+  void opensFrozenKeys() throws Exception {
+    Path file = Files.copy(FROZEN.resolve("keys-1").resolve(FILE), directory.resolve(FILE));
+
+    Config settings = TlsKeys.create(directory).settings();
+
+    assertThat(file).hasSameBinaryContentAs(FROZEN.resolve("keys-1").resolve(FILE));
+    assertThat(certificate(settings).getNotAfter()).isAfter(Instant.parse("2200-01-01T00:00:00Z"));
+  }
+
+  @Test
+  void newKeysNameTheirFormat() throws Exception {
+    assertThat(certificate(KEYS.settings()).getSubjectX500Principal().getName())
+        .contains("OU=rankmesh-keys-1");
+  }
+
+  /** Reads the key and its certificate as Akka does. */
+  private static X509Certificate certificate(Config settings) throws Exception {
+    Config ssl = settings.getConfig("akka.remote.artery.ssl.config-ssl-engine");
+    KeyStore keys =
+        KeyStore.getInstance(
+            new File(ssl.getString("key-store")),
+            ssl.getString("key-store-password").toCharArray());
+    assertThat(keys.getKey("mesh", ssl.getString("key-password").toCharArray())).isNotNull();
+    return (X509Certificate) keys.getCertificate("mesh");
+  }
+
+  @Test
+  @DisplayName("SY-7: keys of a later format are refused as that, and are kept")
+  void refusesLaterKeys() throws IOException {
+    Path file = Files.copy(FROZEN.resolve("keys-999").resolve(FILE), directory.resolve(FILE));
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> TlsKeys.create(directory))
+        .withMessageContainingAll("newer version", "format 999");
+    assertThat(file).hasSameBinaryContentAs(FROZEN.resolve("keys-999").resolve(FILE));
   }
 
   @Test
