@@ -65,12 +65,13 @@ public interface Checkpoint extends AutoCloseable {
   List<String> fileNames();
 
   /**
-   * Returns a file or directory that the ranks have saved. Its content has been checked against the
-   * checksums. Do not change it.
+   * Returns a copy of a file or directory that the ranks have saved. Its content has been checked
+   * against the checksums. The copy is in the temporary directory, and changing it leaves the
+   * checkpoint intact. A second call returns the same copy.
    *
-   * <p>In a job, the path leads into the checkpoint, and is valid until the job has committed two
-   * more. After {@link #latest}, it leads to a copy in the temporary directory, which {@link
-   * #close} deletes.
+   * <p>After {@link #latest}, {@link #close} deletes the copy. In a job, each rank has copies of
+   * its own, until its function ends. Those of a checkpoint that this call of the function has
+   * written are deleted earlier, when the job has committed two more.
    *
    * @param name relative to the directory that the {@link FileSaver} got
    * @throws IllegalArgumentException if no rank has saved it

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,5 +68,43 @@ class SavedModelTest {
     }
 
     assertThat(evaluated).containsExactly("2: 00", "2: 11");
+  }
+
+  @Test
+  @DisplayName(
+      "CO-11: a job that changes the files that it has restored leaves its checkpoint intact")
+  void aJobGetsCopies(TestMesh mesh, @TempDir Path directory) {
+    Compute compute = Compute.on(mesh.world("slot=1")).withCheckpoints(directory);
+    RankFunction<Path> overwriting =
+        rank -> {
+          if (rank.lastCheckpoint().isEmpty()) {
+            save(rank, 1, new Model("saved"));
+          }
+          Path file = rank.lastCheckpoint().orElseThrow().file("model-0");
+          assertThat(file).hasContent("saved");
+          Files.writeString(file.resolveSibling("journal"), "added");
+          return Files.writeString(file, "changed");
+        };
+    get(compute.run(overwriting));
+
+    assertThat(get(compute.run(overwriting)).get(0)).doesNotExist();
+  }
+
+  @Test
+  void aJobKeepsOnlyTheCopiesOfItsFirstAndItsLastTwoCheckpoints(
+      TestMesh mesh, @TempDir Path directory) {
+    Compute compute = Compute.on(mesh.world("slot=1")).withCheckpoints(directory);
+    RankFunction<List<Boolean>> reading =
+        rank -> {
+          List<Path> copies = new ArrayList<>();
+          for (int step = 0; step < 4; step++) {
+            rank.lastCheckpoint().ifPresent(last -> copies.add(last.file("model-0")));
+            save(rank, step, new Model("saved"));
+          }
+          return copies.stream().map(Files::exists).toList();
+        };
+
+    assertThat(get(compute.run(reading)).get(0)).containsExactly(false, false, true);
+    assertThat(get(compute.run(reading)).get(0)).containsExactly(true, false, false, true);
   }
 }

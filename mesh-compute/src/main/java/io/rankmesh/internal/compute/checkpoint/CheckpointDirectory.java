@@ -41,7 +41,7 @@ record CheckpointDirectory(Path root) {
   private static final Pattern OWN_FILE = Pattern.compile("manifest|files|rank-[0-9]+");
 
   /** The number of checkpoints to keep. The older one is a fallback if the newest is damaged. */
-  private static final int KEPT = 2;
+  static final int KEPT = 2;
 
   /**
    * How many times {@code openLast} tries to open the newest checkpoint. An attempt fails if a

@@ -13,7 +13,9 @@ import io.rankmesh.topology.RankSet;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -33,6 +35,11 @@ public final class Checkpointer {
   private final ProvenanceFile provenance;
   private final Driver driver;
   private final StagingArea staging;
+
+  /** The checkpoints that have been read, by number. They own the function's copies of files. */
+  private final Map<Long, StoredCheckpoint> opened = new ConcurrentHashMap<>();
+
+  private long resumed; // the number of the checkpoint from which this attempt has started
   private boolean hasClaimed;
   private boolean hasCommitted;
 
@@ -76,6 +83,7 @@ public final class Checkpointer {
    */
   public void open() {
     number = ranks.broadcast(isRoot() ? takeOver() : 0L, ROOT);
+    resumed = number;
     hasClaimed = true;
     if (isRoot()) {
       report(number);
@@ -148,7 +156,9 @@ public final class Checkpointer {
   }
 
   private Optional<StoredCheckpoint> stored() {
-    return Optional.of(number).filter(last -> last > 0).map(this::stored);
+    return Optional.of(number)
+        .filter(last -> last > 0)
+        .map(last -> opened.computeIfAbsent(last, this::stored));
   }
 
   public Optional<Checkpoint> last() {
@@ -186,10 +196,26 @@ public final class Checkpointer {
       }
       ranks.synchronize("the commit of checkpoint()");
       number = next;
+      forget(next - CheckpointDirectory.KEPT);
     } catch (RuntimeException | Error e) {
       endpoint.fail(Fault.threw(endpoint.proc(), e));
       throw e;
     }
+  }
+
+  /**
+   * Deletes the copies of an old checkpoint. Those that the function has resumed from stay, because
+   * a library may go on working in them.
+   */
+  private void forget(long old) {
+    if (old != resumed) {
+      Optional.ofNullable(opened.remove(old)).ifPresent(StoredCheckpoint::deleteCopies);
+    }
+  }
+
+  /** Deletes all copies of files. Call it when the job's function has ended, in any way. */
+  public void deleteCopies() {
+    opened.values().forEach(StoredCheckpoint::deleteCopies);
   }
 
   private void commit(Manifest manifest) {

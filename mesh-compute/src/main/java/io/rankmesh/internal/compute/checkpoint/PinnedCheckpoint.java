@@ -1,10 +1,5 @@
 package io.rankmesh.internal.compute.checkpoint;
 
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
-import static java.nio.file.StandardOpenOption.WRITE;
-import static java.util.Objects.requireNonNull;
-
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.rankmesh.compute.Checkpoint;
 import io.rankmesh.compute.CheckpointException;
@@ -12,37 +7,29 @@ import io.rankmesh.compute.CheckpointOption;
 import io.rankmesh.internal.compute.checkpoint.Manifest.Entry;
 import io.rankmesh.internal.compute.checkpoint.Manifest.Sink;
 import io.rankmesh.internal.compute.graph.GraphCodec;
-import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A checkpoint that is read from outside its job, while the job may delete it at any time. Opens
  * all files at the start, or as many as the spare file descriptors allow, because an open file
- * stays readable after it is deleted. A caller that needs a path gets a temporary copy.
+ * stays readable after it is deleted.
  */
 public final class PinnedCheckpoint extends StoredCheckpoint {
   private static final Logger LOG = LoggerFactory.getLogger(PinnedCheckpoint.class);
 
   private final Map<String, FileChannel> channels = new HashMap<>();
-  private final Set<String> copied = new HashSet<>();
-  private @Nullable Path copies; // null until the first copy
   private volatile boolean isClosed;
 
   private PinnedCheckpoint(Path path, long number, GraphCodec codec) {
@@ -81,6 +68,7 @@ public final class PinnedCheckpoint extends StoredCheckpoint {
    */
   public static Optional<Checkpoint> latest(
       Path directory, List<CheckpointOption> options, Class<?> caller) {
+    Copies.deleteAbandoned();
     if (Files.notExists(directory)) {
       return Optional.empty();
     }
@@ -111,42 +99,7 @@ public final class PinnedCheckpoint extends StoredCheckpoint {
   @Override
   synchronized Path locate(List<Entry> parts) {
     requireOpen();
-    try {
-      if (copies == null) {
-        copies = TemporaryFiles.newDirectory("rankmesh-checkpoint-");
-      }
-      for (Entry entry : parts) {
-        Path copy = copies.resolve(entry.name());
-        Files.createDirectories(entry.isDirectory() ? copy : requireNonNull(copy.getParent()));
-        if (!entry.isDirectory() && !copied.contains(entry.name())) {
-          copy(entry, copy);
-          copied.add(entry.name());
-        }
-      }
-      return copies;
-    } catch (IOException | UncheckedIOException e) {
-      throw new CheckpointException(
-          "cannot copy the files of %s to %s: %s; set TMPDIR or -Djava.io.tmpdir to a directory with room for them"
-              .formatted(path(), TemporaryFiles.directory(), e),
-          e);
-    }
-  }
-
-  private void copy(Entry entry, Path target) throws IOException {
-    try (FileChannel out = FileChannel.open(target, CREATE, TRUNCATE_EXISTING, WRITE)) {
-      read(entry, chunk -> write(chunk, out));
-    }
-  }
-
-  /** Throws an unchecked exception, so that a failed write is not reported as a failed read. */
-  private static void write(ByteBuffer chunk, FileChannel out) {
-    try {
-      while (chunk.hasRemaining()) {
-        out.write(chunk);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return super.locate(parts);
   }
 
   @Override
@@ -159,8 +112,6 @@ public final class PinnedCheckpoint extends StoredCheckpoint {
         LOG.debug("cannot close a file of {}", path(), e);
       }
     }
-    if (copies != null) {
-      CheckpointDirectory.delete(copies);
-    }
+    deleteCopies();
   }
 }

@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
 
 /**
  * Reads a committed checkpoint in place, which is safe for the job that owns its directory. A state
- * is checked when it is read, and the saved files by {@link #verifyFiles}.
+ * is checked when it is read, and the saved files by {@link #verifyFiles}. A caller that needs a
+ * path gets one of the {@link Copies}.
  */
 sealed class StoredCheckpoint implements Checkpoint permits PinnedCheckpoint {
   private static final String FILES = Manifest.FILES + "/";
@@ -34,6 +35,7 @@ sealed class StoredCheckpoint implements Checkpoint permits PinnedCheckpoint {
   private final GraphCodec codec;
   private final Manifest manifest;
   private final Map<String, Entry> entries;
+  private final Copies copies = new Copies();
 
   /** Reads the manifest of the checkpoint at {@code path}. */
   StoredCheckpoint(Path path, long number, GraphCodec codec) {
@@ -120,15 +122,13 @@ sealed class StoredCheckpoint implements Checkpoint permits PinnedCheckpoint {
     return locate(parts).resolve(wanted);
   }
 
-  /**
-   * Returns a directory in which the given files of the checkpoint can be read. Here that is the
-   * checkpoint's own directory; throws if it has been deleted.
-   */
+  /** Returns a directory with copies of the given files of the checkpoint. */
   Path locate(List<Entry> parts) {
-    if (Files.notExists(path)) {
-      throw unreadable(path, new NoSuchFileException(path.toString()));
-    }
-    return path;
+    return copies.add(this, parts);
+  }
+
+  final void deleteCopies() {
+    copies.delete();
   }
 
   /**
@@ -155,7 +155,7 @@ sealed class StoredCheckpoint implements Checkpoint permits PinnedCheckpoint {
               && Files.isRegularFile(file)
               && Files.size(file) > 0) {
             throw new CheckpointException(
-                "checkpoint %s has been changed: %s was added after its commit. Remove that file; if a library writes where it reads, give it a copy"
+                "checkpoint %s has been changed: %s was added after its commit. Remove that file"
                     .formatted(number, file));
           }
         }

@@ -181,6 +181,8 @@ final class Attempt {
     } catch (Exception e) {
       checkpoints.ifPresent(Checkpointer::requireClaim);
       throw e;
+    } finally {
+      checkpoints.ifPresent(Checkpointer::deleteCopies);
     }
   }
 

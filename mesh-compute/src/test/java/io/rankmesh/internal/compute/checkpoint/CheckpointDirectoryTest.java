@@ -11,6 +11,8 @@ import io.rankmesh.compute.CheckpointException;
 import io.rankmesh.compute.FileSaver;
 import io.rankmesh.internal.compute.checkpoint.Manifest.Entry;
 import io.rankmesh.internal.compute.graph.GraphCodec;
+import io.rankmesh.internal.os.Platform;
+import io.rankmesh.internal.os.TemporaryFiles;
 import io.rankmesh.testing.SyncedFiles;
 import io.rankmesh.topology.Shape;
 import java.io.File;
@@ -113,7 +115,11 @@ class CheckpointDirectoryTest {
   private List<String> restore() {
     StoredCheckpoint last = last();
     IntStream.range(0, 3).forEach(index -> last.verifyFiles(index, 3));
-    return read(last);
+    try {
+      return read(last);
+    } finally {
+      last.deleteCopies();
+    }
   }
 
   private List<String> readFromOutside() {
@@ -425,7 +431,7 @@ class CheckpointDirectoryTest {
     entries.addAll(staging.save(3, 0, draft -> Files.createDirectory(draft.resolve("empty"))));
     staging.commit(manifest(staging, 3, List.of(entries)));
 
-    Files.delete(last().file("empty"));
+    Files.delete(directory.path(3).resolve("files/empty"));
 
     assertThatThrownBy(() -> last().verifyFiles(0, 1)).hasMessageContaining("empty is missing");
   }
@@ -433,7 +439,7 @@ class CheckpointDirectoryTest {
   @Test
   @DisplayName("CO-11: a file that was added to the saved ones is an error, unless it is empty")
   void reportsAddedFiles() throws IOException {
-    Path added = Files.createFile(last().directory().resolve("journal"));
+    Path added = Files.createFile(directory.path(2).resolve("files/journal"));
     assertThat(restore()).containsExactly("2 of 0", "2 of 1");
 
     Files.writeString(added, "a later step");
@@ -456,6 +462,23 @@ class CheckpointDirectoryTest {
       copy = second.directory();
     }
     assertThat(copy.getParent()).doesNotExist();
+  }
+
+  @Test
+  @DisplayName(
+      "CO-15: a reader deletes the copies of a killed reader, but not those of a living one")
+  void deletesAbandonedCopies() throws IOException {
+    Path ofKilled = TemporaryFiles.newDirectory("rankmesh-checkpoint-" + Platform.MACHINE + "-");
+    Files.createFile(ofKilled.resolve("lock"));
+    Files.createFile(Files.createDirectory(ofKilled.resolve("files")).resolve("model"));
+    try (Checkpoint living = Checkpoint.latest(root).orElseThrow()) {
+      Path copy = living.file("a b/%0");
+
+      readFromOutside();
+
+      assertThat(ofKilled).doesNotExist();
+      assertThat(copy).hasContent("2 of 0");
+    }
   }
 
   @Test
