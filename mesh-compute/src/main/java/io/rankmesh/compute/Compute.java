@@ -72,7 +72,8 @@ public final class Compute {
 
   /**
    * Returns a {@code Compute} that saves its work in a directory, and can resume from it. The
-   * directory is created if necessary, and refused if other users can write to it.
+   * directory is created if necessary. It is refused if other users can write to it, or if its
+   * parent does not exist, as when a volume is not mounted.
    *
    * <p>A job or map takes the directory over when it starts. An earlier one that is still running
    * fails when it next stores work or resumes, and its error names the successor.

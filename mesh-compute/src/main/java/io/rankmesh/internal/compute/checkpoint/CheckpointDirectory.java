@@ -92,6 +92,44 @@ record CheckpointDirectory(Path root) {
     }
   }
 
+  /**
+   * Throws if a newer version of Rankmesh has written any file here. Even an old checkpoint counts,
+   * because a run would delete it.
+   */
+  void refuseNewerFormats() {
+    try {
+      for (Path checkpoint : entries(COMMITTED)) {
+        Format.CHECKPOINT.refuseNewer(checkpoint.resolve(Manifest.NAME));
+      }
+      for (Path results : entries(StoredResults.RESULTS)) {
+        Format.MAP_RESULTS.refuseNewer(results);
+      }
+      for (Path claim : entries(Claim.CLAIMS)) {
+        Format.CLAIM.refuseNewer(claim.resolve(Claim.FORMAT));
+      }
+      Format.PROVENANCE.refuseNewer(root.resolve(ProvenanceFile.NAME));
+    } catch (IOException e) {
+      throw unusable(e);
+    }
+  }
+
+  /** Throws if the directory lacks its parent or the target of its link, as on a missing volume. */
+  void requireParent() {
+    try {
+      Path needed =
+          Files.isSymbolicLink(root)
+              ? root.resolveSibling(Files.readSymbolicLink(root))
+              : root.getParent();
+      if (needed != null && Files.notExists(needed)) {
+        throw new CheckpointException(
+            "cannot use the checkpoint directory %s, because %s does not exist on this machine; mount its volume, or create that directory to start afresh"
+                .formatted(root, needed));
+      }
+    } catch (IOException e) {
+      throw unusable(e);
+    }
+  }
+
   /** Returns whether a checkpoint has a manifest and only entries that a job writes. */
   private boolean hasOnlyOwnFiles(long number) throws IOException {
     Path directory = path(number);

@@ -47,8 +47,9 @@ public record CheckpointLocation(
     return new CheckpointLocation(path, options, digests, acceptedChanges);
   }
 
-  /** Creates the directory if necessary, and checks who can write to it. */
+  /** Creates the directory if necessary, but not its parent, and checks who can write to it. */
   Path create() {
+    directory().requireParent();
     Path directory = Path.of(path);
     try {
       if (options.contains(CheckpointOption.ALLOW_OTHER_WRITERS)) {
@@ -74,5 +75,10 @@ public record CheckpointLocation(
    */
   public void logResumption(String what) {
     PROGRESS.info("resuming from {} in {}; delete the directory to start afresh", what, path);
+  }
+
+  /** Logs that a job or a {@code Compute.map} call has found no stored work. */
+  public void logFreshStart() {
+    PROGRESS.info("starting afresh, because {} has no work to resume", path);
   }
 }

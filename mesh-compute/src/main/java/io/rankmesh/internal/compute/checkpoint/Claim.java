@@ -7,6 +7,7 @@ import io.rankmesh.internal.os.Platform;
 import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.internal.time.WallClock;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -27,6 +28,7 @@ import java.util.stream.IntStream;
  * before it can name their successor.
  *
  * <pre>
+ * rankmesh-run-ID/format      the version of its {@link Format}
  * rankmesh-run-ID/2/          the {@link StagingArea} of attempt 2 of a job
  * rankmesh-drafts-ID/2/       where the ranks of that attempt save their files
  * </pre>
@@ -37,10 +39,12 @@ import java.util.stream.IntStream;
  * @param run a result of {@link #newRun}
  */
 public record Claim(CheckpointDirectory directory, String run) {
+  static final String FORMAT = "format";
+
   private static final String PREFIX = "rankmesh-run-";
   private static final String DRAFTS_PREFIX = "rankmesh-drafts-";
   private static final String RUN = "(\\d{1,15})-(\\d+)-(.+)-[0-9a-f]{8}-[0-9a-f]{8}";
-  private static final Pattern CLAIMS = Pattern.compile(PREFIX + RUN);
+  static final Pattern CLAIMS = Pattern.compile(PREFIX + RUN);
   private static final Pattern DRAFTS = Pattern.compile(DRAFTS_PREFIX + RUN);
   private static final Pattern ATTEMPTS = Pattern.compile("(\\d{1,9})");
 
@@ -67,12 +71,14 @@ public record Claim(CheckpointDirectory directory, String run) {
    *     program stores its first work just between the two, both runs fail.
    */
   void take(Runnable check) {
+    directory.refuseNewerFormats();
     check.run();
     try {
       StagingArea.createUnlessPresent(path());
     } catch (IOException e) {
       throw directory.unusable(e);
     }
+    writeFormat();
     // Remove the claims of other runs before their drafts (uncommitted files). A run that lost its
     // drafts but still had its claim could commit an incomplete checkpoint.
     for (Pattern kind : List.of(CLAIMS, DRAFTS)) {
@@ -81,7 +87,18 @@ public record Claim(CheckpointDirectory directory, String run) {
           .forEach(other -> fence(other, 2));
     }
     requireHeld();
+    directory.refuseNewerFormats();
     check.run();
+  }
+
+  private void writeFormat() {
+    try {
+      Files.writeString(PrivateDirectory.newFile(path().resolve(FORMAT)), Format.CLAIM.line());
+    } catch (FileAlreadyExistsException e) {
+      // An earlier attempt of this run has written it.
+    } catch (IOException e) {
+      throw unusable(e);
+    }
   }
 
   /**
@@ -128,6 +145,7 @@ public record Claim(CheckpointDirectory directory, String run) {
   /** Throws if this run has lost the directory, and names the run that has it now. */
   void requireHeld() {
     if (Files.notExists(path())) {
+      directory.requireParent();
       throw new CheckpointException("this run has lost %s: %s".formatted(directory.root(), why()));
     }
   }

@@ -30,7 +30,6 @@ record Manifest(long number, Shape shape, String ranks, List<Entry> entries) {
   /** The largest single read or write. The JDK caches a direct buffer as large as each transfer. */
   static final int CHUNK_BYTES = 256 << 10;
 
-  private static final String FORMAT = "rankmesh checkpoint 2";
   private static final int HEADER_LINES = 3;
   private static final ThreadLocal<ByteBuffer> CHUNK =
       ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(CHUNK_BYTES));
@@ -84,7 +83,7 @@ record Manifest(long number, Shape shape, String ranks, List<Entry> entries) {
   /** Returns the content of the file, which is ASCII. */
   String text() {
     StringBuilder text = new StringBuilder();
-    text.append(FORMAT + "\n" + number + " " + encode(ranks) + "\n" + shape + "\n");
+    text.append(Format.CHECKPOINT.line() + number + " " + encode(ranks) + "\n" + shape + "\n");
     entries.forEach(file ->
         text.append(file.size() + " " + file.checksum() + " " + encode(file.name()) + "\n"));
     return text + Long.toString(checksum(text.toString().getBytes(UTF_8))) + "\n";

@@ -34,8 +34,9 @@ import org.slf4j.LoggerFactory;
  */
 final class ProvenanceFile {
   private static final Logger LOG = LoggerFactory.getLogger(ProvenanceFile.class);
-  private static final String NAME = "provenance";
+  static final String NAME = "provenance";
   private static final String ID = "id";
+  private static final String JAR = "jar ";
   private static final String ALL_VALUES = "the captured values";
 
   /**
@@ -92,6 +93,7 @@ final class ProvenanceFile {
       Path draft = claim.path().resolve(NAME + "-" + id);
       try {
         var text = new ByteArrayOutputStream();
+        text.writeBytes(Format.PROVENANCE.line().getBytes(UTF_8));
         content(id).store(text, "The digests of what has produced this directory");
         StagingArea.writeDurably(draft, text.toByteArray());
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);

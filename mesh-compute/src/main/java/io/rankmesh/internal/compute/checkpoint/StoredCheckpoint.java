@@ -44,6 +44,7 @@ sealed class StoredCheckpoint implements Checkpoint permits PinnedCheckpoint {
     this.codec = codec;
     Path file = path.resolve(Manifest.NAME);
     try {
+      Format.CHECKPOINT.refuseNewer(file);
       this.manifest =
           Manifest.parse(Files.readString(file, ISO_8859_1), number)
               .orElseThrow(() ->

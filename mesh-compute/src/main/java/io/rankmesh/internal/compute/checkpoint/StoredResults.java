@@ -1,5 +1,7 @@
 package io.rankmesh.internal.compute.checkpoint;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.rankmesh.compute.CheckpointException;
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.BufferedInputStream;
@@ -44,7 +46,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StoredResults {
   private static final Logger LOG = LoggerFactory.getLogger(StoredResults.class);
-  private static final Pattern RESULTS = Pattern.compile("map-([1-9][0-9]{0,17})\\.results");
+  static final Pattern RESULTS = Pattern.compile("map-([1-9][0-9]{0,17})\\.results");
   private static final int HEADER_BYTES = 3 * Long.BYTES + 2 * Integer.BYTES;
   private static final int BUFFER_BYTES = 64 << 10;
 
@@ -117,7 +119,9 @@ public final class StoredResults {
     Writer() throws IOException {
       provenance.record(claim);
       Path path = fileOf(claim.directory().numbers(RESULTS).stream().findFirst().orElse(0L) + 1);
-      Path draft = PrivateDirectory.newFile(claim.path().resolve("results"));
+      byte[] first = formatRecord();
+      Path draft = Files.write(PrivateDirectory.newFile(claim.path().resolve("results")), first);
+      this.position = first.length;
       Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
       OutputStream checked =
           new FileOutputStream(path.toFile(), true) {
@@ -186,7 +190,9 @@ public final class StoredResults {
         all.add(new Reader(fileOf(number)));
       }
       claim.requireHeld(); // a run that has taken over might have written one of these files
-      if (!all.isEmpty()) {
+      if (all.isEmpty()) {
+        location.logFreshStart();
+      } else {
         location.logResumption("the stored results of a map");
       }
       readers = all;
@@ -249,6 +255,19 @@ public final class StoredResults {
         LOG.warn("{}", claim.directory().unusable(e).getMessage());
       }
     }
+  }
+
+  /**
+   * Returns the first record of a file, whose index and digest spell the line of its {@link
+   * Format}. No item has that index, so the files that lack this record are read in the same way.
+   */
+  private static byte[] formatRecord() {
+    ByteBuffer line = ByteBuffer.allocate(2 * Long.BYTES);
+    line.put(0, Format.MAP_RESULTS.line().getBytes(US_ASCII));
+    byte[] none = {};
+    byte[] header = header(line.getLong(), line.getLong(), 0, none);
+    ByteBuffer record = ByteBuffer.allocate(HEADER_BYTES + Integer.BYTES);
+    return record.put(header).putInt(checksum(header, none)).array();
   }
 
   private static byte[] header(long index, long digest, long watermark, byte[] result) {

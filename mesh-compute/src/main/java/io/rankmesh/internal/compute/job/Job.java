@@ -332,6 +332,8 @@ public final class Job {
     if (reported.reply() instanceof Reply.Value<AtCheckpoint> at) {
       if (state.checkpoint().isEmpty() && at.value().number() > 0) {
         spec.checkpoints().orElseThrow().logResumption("checkpoint " + at.value().number());
+      } else if (state.checkpoint().isEmpty()) {
+        spec.checkpoints().orElseThrow().logFreshStart();
       }
       state.onCheckpoint(at.value().number());
       restartTimer();

@@ -311,6 +311,15 @@ class CheckpointDirectoryTest {
   }
 
   @Test
+  @DisplayName("CO-11: a rank whose machine lacks the volume names the missing directory")
+  void namesAMissingVolume() {
+    Path volume = root.resolve("volume");
+    Claim ofOtherHost = new Claim(new CheckpointDirectory(volume.resolve("job")), Claim.newRun());
+
+    assertThatThrownBy(ofOtherHost::requireHeld).hasMessageContaining(volume + " does not exist");
+  }
+
+  @Test
   @DisplayName("CO-10: files of the user are never deleted, even within an old checkpoint")
   void keepsFilesOfTheUser() throws IOException {
     Path elsewhere = Files.move(root.resolve("checkpoint-2"), root.resolve("checkpoint-2.best"));

@@ -24,6 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 class StoredResultsTest {
   private static final Map<String, String> PROGRAM = Map.of("class A", "1", "file f", "2");
 
+  /** The size of a stored result of one byte. */
+  private static final int RECORD_BYTES = 37;
+
   @TempDir Path directory;
 
   private StoredResults open(Map<String, String> provenance, CheckpointOption... options) {
@@ -176,7 +179,7 @@ class StoredResultsTest {
     Path results = PrivateDirectory.list(directory, "*.results").get(0);
     byte[] intact = Files.readAllBytes(results);
 
-    for (int length = intact.length / 2; length < intact.length; length++) {
+    for (int length = intact.length - RECORD_BYTES; length < intact.length; length++) {
       Files.write(results, Arrays.copyOf(intact, length));
       assertThat(found(open(PROGRAM))).as("%s bytes", length).containsExactly(0);
     }
