@@ -90,8 +90,8 @@ public final class Compute {
    *
    * <p>The directory records what has produced it: the function and its captured values, the class
    * path, and the files, variables and system properties of the world. If any of these has changed,
-   * the job or map fails. The error says what has changed, and how to keep the work anyway. Give
-   * each job or map its own directory.
+   * the job or map fails. Rankmesh and its libraries do not count. The error says what has changed,
+   * and how to keep the work anyway. Give each job or map its own directory.
    */
   public Compute withCheckpoints(Path directory, CheckpointOption... options) {
     List<String> accepted = ranks.unwrap(WorldClient.class).settings().acceptedChanges();

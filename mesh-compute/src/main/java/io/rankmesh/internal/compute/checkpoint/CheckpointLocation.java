@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +36,7 @@ public record CheckpointLocation(
     return new CheckpointLocation(
         directory.toAbsolutePath().normalize().toString(),
         options,
-        new ProgramDigests(Map.of(), Map.of()),
+        new ProgramDigests(Map.of(), Map.of(), Optional.empty()),
         acceptedChanges);
   }
 

@@ -1,9 +1,12 @@
 package io.rankmesh.internal.compute.checkpoint;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.compute.CheckpointException;
+import io.rankmesh.internal.compute.closure.CodeServer.ProgramDigests;
 import io.rankmesh.internal.compute.closure.CodeServer.ProgramDigests.NamedDigest;
+import io.rankmesh.internal.compute.closure.MeshFiles;
 import io.rankmesh.internal.compute.graph.Digests;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,7 +16,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
@@ -88,7 +93,7 @@ final class ProvenanceFile {
     claim.requireHeld();
     Optional<Change> change = Files.exists(file) ? change() : Optional.empty();
     change.ifPresent(this::requireAccepted);
-    if (change.isPresent() || Files.notExists(file)) {
+    if (change.isPresent() || Files.notExists(file) || !wholeJars(read()).isEmpty()) {
       String id = UUID.randomUUID().toString();
       Path draft = claim.path().resolve(NAME + "-" + id);
       try {
@@ -105,7 +110,7 @@ final class ProvenanceFile {
         LOG.warn("continuing the work in {} of a program that {}", location.path(), it.how()));
   }
 
-  private Optional<Change> change() {
+  private Properties read() {
     Properties stored = new Properties();
     try (InputStream in = Files.newInputStream(file)) {
       stored.load(in);
@@ -114,7 +119,33 @@ final class ProvenanceFile {
     } catch (IOException e) {
       throw location.directory().unusable(e);
     }
+    return stored;
+  }
+
+  /**
+   * Finds the fat jars that an earlier build has recorded together with the Rankmesh in them, and
+   * that are still the same. Returns the digest of each without Rankmesh, by its recorded name.
+   */
+  private Map<String, String> wholeJars(Properties stored) {
     String id = stored.getProperty(ID, "");
+    Map<String, String> found = new HashMap<>();
+    ProgramDigests own = location.provenance();
+    own.wholeJars()
+        .orElse(Map.of())
+        .forEach((jar, whole) -> {
+          String recorded = salted(id, whole);
+          String part = salted(id, requireNonNull(own.inputs().get(jar)));
+          stored.stringPropertyNames().stream()
+              .filter(input -> recorded.equals(stored.get(input)))
+              .forEach(input -> found.put(input, part));
+        });
+    return found;
+  }
+
+  private Optional<Change> change() {
+    Properties stored = read();
+    String id = stored.getProperty(ID, "");
+    stored.putAll(wholeJars(stored));
     List<String> changes = changes(stored, content(id));
     if (changes.stream().allMatch(input -> input.startsWith(VALUE))) {
       return Optional.empty();
@@ -127,13 +158,15 @@ final class ProvenanceFile {
 
   /**
    * Returns the inputs whose digests differ between the stored file and this program: the modified
-   * ones, and then those that were added or removed. A jar that was only renamed does not count.
+   * ones, and then those that were added or removed. A jar that was only renamed does not count,
+   * nor do those of Rankmesh, which earlier builds have recorded.
    */
   private static List<String> changes(Properties stored, Properties own) {
     return Stream.of(stored, own)
         .flatMap(inputs -> inputs.stringPropertyNames().stream())
         .distinct()
         .filter(input -> !Objects.equals(stored.get(input), own.get(input)))
+        .filter(input -> own.containsKey(input) || !isOfMesh(input))
         .filter(input -> !isRenamed(input, stored, own) && !isRenamed(input, own, stored))
         .sorted(
             Comparator.<String, Boolean>comparing(
@@ -143,8 +176,12 @@ final class ProvenanceFile {
         .toList();
   }
 
+  private static boolean isOfMesh(String input) {
+    return input.startsWith(JAR) && MeshFiles.isJarName(input.substring(JAR.length()));
+  }
+
   private static boolean isRenamed(String input, Properties from, Properties to) {
-    return (input.startsWith("jar ") || input.startsWith("shipped "))
+    return (input.startsWith(JAR) || input.startsWith("shipped "))
         && !to.containsKey(input)
         && to.containsValue(from.get(input));
   }
@@ -175,11 +212,13 @@ final class ProvenanceFile {
   private Properties content(String id) {
     Properties content = new Properties();
     content.put(ID, id);
-    BiConsumer<String, Object> add =
-        (input, digest) ->
-            content.put(input, Long.toHexString(Digests.of((id + digest).getBytes(UTF_8))));
+    BiConsumer<String, Object> add = (input, digest) -> content.put(input, salted(id, digest));
     location.provenance().inputs().forEach(add);
     location.provenance().values().forEach((key, value) -> add.accept(VALUE + key, value.digest()));
     return content;
+  }
+
+  private static String salted(String id, Object digest) {
+    return Long.toHexString(Digests.of((id + digest).getBytes(UTF_8)));
   }
 }

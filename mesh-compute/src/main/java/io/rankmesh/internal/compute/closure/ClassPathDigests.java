@@ -28,7 +28,8 @@ import java.util.zip.ZipFile;
  * methods may block.
  *
  * <p>Each class of the application has a digest of its own. A library has one checksum, which is
- * computed from the directory of its jar, without reading any class.
+ * computed from the directory of its jar, without reading any class. The {@link MeshFiles} are left
+ * out.
  */
 final class ClassPathDigests {
   private static final String CLASS = ".class";
@@ -47,6 +48,7 @@ final class ClassPathDigests {
 
   private final ClassDigests classes;
   private final Map<String, Long> digests = new HashMap<>();
+  private final Map<String, Long> wholeJars = new HashMap<>();
 
   private ClassPathDigests(ClassDigests classes) {
     this.classes = classes;
@@ -56,7 +58,7 @@ final class ClassPathDigests {
    * Returns the digests of the class path of a program. Its own classes are those in directories,
    * and the {@linkplain ClassDigests#isRelated related} ones in the jar of {@code main}.
    */
-  static Map<String, Long> of(List<Path> classPath, Class<?> main) throws IOException {
+  static ClassPathDigests of(List<Path> classPath, Class<?> main) throws IOException {
     ClassDigests classes = new ClassDigests(main.getClassLoader());
     Optional<Path> ownJar = classes.jarOf(main.getName());
     Predicate<String> isOwn =
@@ -65,15 +67,57 @@ final class ClassPathDigests {
     for (Path entry : classPath) {
       if (Files.isDirectory(entry)) {
         all.addDirectory(entry);
-      } else {
-        long checksum =
-            ownJar.isPresent() && Files.isSameFile(ownJar.get(), entry)
-                ? checksum(entry, name -> !(isOwn.test(name) && all.add(name)))
-                : checksum(entry);
-        all.digests.merge("jar " + entry.getFileName(), checksum, Long::sum);
+      } else if (ownJar.isPresent() && Files.isSameFile(ownJar.get(), entry)) {
+        Predicate<String> isRest = name -> !(isOwn.test(name) && all.add(name));
+        all.addJar(entry, checksum(entry, isRest), isRest);
+      } else if (!isOfMesh(entry)) {
+        all.addJar(entry, checksum(entry), name -> true);
       }
     }
-    return all.digests;
+    return all;
+  }
+
+  Map<String, Long> byInput() {
+    return digests;
+  }
+
+  /** Returns the checksums of the fat jars with the Rankmesh that they contain. */
+  Map<String, Long> wholeJars() {
+    return wholeJars;
+  }
+
+  private static boolean isOfMesh(Path jar) {
+    String name = String.valueOf(jar.getFileName());
+    try (ZipFile zip = new ZipFile(jar.toFile())) {
+      return MeshFiles.isJar(name, zip);
+    } catch (IOException deleted) {
+      return MeshFiles.isJarName(name);
+    }
+  }
+
+  /**
+   * @param whole the checksum of the entries that {@code covers} accepts
+   */
+  private void addJar(Path jar, long whole, Predicate<String> covers) {
+    String input = "jar " + jar.getFileName();
+    Optional<Long> withoutMesh = withoutMesh(jar, covers);
+    digests.merge(input, withoutMesh.orElse(whole), Long::sum);
+    withoutMesh.ifPresent(part -> wholeJars.merge(input, whole, Long::sum));
+  }
+
+  /** Returns the checksum of the program's part of a fat jar; empty for any other jar. */
+  private static Optional<Long> withoutMesh(Path jar, Predicate<String> covers) {
+    try (ZipFile zip = new ZipFile(jar.toFile())) {
+      if (!MeshFiles.isBundledIn(zip)) {
+        return Optional.empty();
+      }
+      long files =
+          checksum(
+              jar, covers.and(name -> !MeshFiles.isFile(name) && !name.equals(MeshFiles.DEFAULTS)));
+      return Optional.of(files + Digests.of(MeshFiles.otherDefaults(zip).getBytes(UTF_8)));
+    } catch (IOException unreadable) {
+      return Optional.empty();
+    }
   }
 
   /** Adds the digest of a file if it is a class, and returns whether it is. */

@@ -149,14 +149,19 @@ public final class CodeServer implements Extension {
    *
    * @param inputs the digests of its code and inputs, by a description such as {@code class Job}
    * @param values the digest of each captured value, which only serves to name those that differ
+   * @param wholeJars for the inputs that are fat jars, the digest that also covers the Rankmesh in
+   *     them, which is what earlier builds have recorded
    */
   @JsonTypeName("closure.program-digests")
-  public record ProgramDigests(Map<String, String> inputs, Map<String, NamedDigest> values) {
+  public record ProgramDigests(
+      Map<String, String> inputs,
+      Map<String, NamedDigest> values,
+      Optional<Map<String, String>> wholeJars) {
     @JsonTypeName("closure.program-digests.named-digest")
     public record NamedDigest(String name, long digest) {}
   }
 
-  private record ProgramCode(List<Path> classPath, Map<String, Long> digests) {}
+  private record ProgramCode(List<Path> classPath, ClassPathDigests digests) {}
 
   private CodeServer(ActorSystem<?> system) {
     this.system = system;
@@ -303,14 +308,16 @@ public final class CodeServer implements Extension {
             key -> Optional.ofNullable(initializers.get(key.id)));
     Map<String, Long> digests = provenance.of(function.closure().bytes());
     ProgramCode code = classPaths.computeIfAbsent(function.owner(), this::classPathOf);
-    digests.putAll(code.digests());
+    digests.putAll(code.digests().byInput());
     Map<String, String> all = new HashMap<>(ofWorld);
     for (Path entry : code.classPath()) {
       String shipped = "shipped " + entry.getFileName();
       all.keySet().removeAll(List.of(shipped, shipped + "/"));
     }
     digests.forEach((input, digest) -> all.put(input, Long.toHexString(digest)));
-    return new ProgramDigests(all, provenance.ofValues());
+    Map<String, String> wholeJars = new HashMap<>();
+    code.digests().wholeJars().forEach((jar, whole) -> wholeJars.put(jar, Long.toHexString(whole)));
+    return new ProgramDigests(all, provenance.ofValues(), Optional.of(wholeJars));
   }
 
   private ProgramCode classPathOf(Class<?> owner) {

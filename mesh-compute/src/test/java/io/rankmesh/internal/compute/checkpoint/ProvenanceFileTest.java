@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +27,7 @@ class ProvenanceFileTest {
         new CheckpointLocation(
             directory.toString(),
             List.of(),
-            new ProgramDigests(program, Map.of()),
+            new ProgramDigests(program, Map.of(), Optional.empty()),
             List.of(accepted)));
   }
 
@@ -120,5 +121,46 @@ class ProvenanceFileTest {
     of(Map.of("jar a-1.jar", "1")).record(claim());
 
     assertThat(refusal(of(Map.of("jar a-2.jar", "2")))).contains("a-1.jar", "a-2.jar");
+  }
+
+  @Test
+  @DisplayName("CO-22: the jars of Rankmesh that an earlier build has recorded are no change")
+  void ignoresRecordedJarsOfTheMesh() {
+    of(Map.of("jar mesh.jar", "1", "jar lz4-java-1.16.0.jar", "2", "jar mesh-tools.jar", "3"))
+        .record(claim());
+
+    of(Map.of("jar mesh-tools.jar", "3")).check(true);
+    assertThat(refusal(of(Map.of()))).contains("differs in jar mesh-tools.jar.");
+  }
+
+  @Test
+  @DisplayName("CO-22: a jar of the user counts, even if it is named like a library of Rankmesh")
+  void comparesAJarWithTheNameOfALibrary() {
+    of(Map.of("jar config-1.0.jar", "1")).record(claim());
+
+    refusal(of(Map.of("jar config-1.0.jar", "2")));
+    refusal(of(Map.of("jar config-1.1.jar", "2")));
+  }
+
+  @Test
+  @DisplayName("CO-22: a fat jar that was recorded whole resumes, and can be upgraded from then on")
+  void rewritesTheRecordOfAFatJar() {
+    of(Map.of("jar app.jar", "whole")).record(claim());
+    refusal(ofFatJar(/* withoutMesh= */ "edited", /* whole= */ "other"));
+
+    ofFatJar(/* withoutMesh= */ "own", /* whole= */ "whole").record(claim());
+
+    ofFatJar(/* withoutMesh= */ "own", /* whole= */ "upgraded").check(true);
+    refusal(ofFatJar(/* withoutMesh= */ "edited", /* whole= */ "other"));
+  }
+
+  private ProvenanceFile ofFatJar(String withoutMesh, String whole) {
+    var digests =
+        new ProgramDigests(
+            Map.of("jar app.jar", withoutMesh),
+            Map.of(),
+            Optional.of(Map.of("jar app.jar", whole)));
+    return new ProvenanceFile(
+        CheckpointLocation.of(directory, List.of(), List.of()).withProvenance(digests));
   }
 }

@@ -34,7 +34,7 @@ class StoredResultsTest {
         new CheckpointLocation(
             directory.toString(),
             List.of(options),
-            new ProgramDigests(provenance, Map.of()),
+            new ProgramDigests(provenance, Map.of(), Optional.empty()),
             List.of()));
   }
 

@@ -11,8 +11,10 @@ import io.rankmesh.internal.launch.LocalMesh;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.spi.ToolProvider;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An application with a plugin that only reflection finds, a resource, and a library. */
@@ -68,7 +71,7 @@ class ClassPathDigestsTest {
 
   private static Map<String, Long> digests(List<Path> classPath) throws Exception {
     try (URLClassLoader loader = loader(classPath)) {
-      return ClassPathDigests.of(classPath, loader.loadClass("com.acme.Main"));
+      return ClassPathDigests.of(classPath, loader.loadClass("com.acme.Main")).byInput();
     }
   }
 
@@ -137,6 +140,58 @@ class ClassPathDigestsTest {
             List.of(
                 checksumOfService("A", 1), checksumOfService("A", 2), checksumOfService("B", 1)))
         .doesNotHaveDuplicates();
+  }
+
+  @Test
+  @DisplayName("CO-22: the jars of Rankmesh are left out, but not one of the user with such a name")
+  void leavesOutTheJarsOfTheMesh() throws IOException {
+    List<Path> classPath =
+        List.of(
+            jar("mesh-compute-0.2.0.jar", Map.of("io/rankmesh/compute/Compute.class", "")),
+            jar("org.ow2.asm.asm-9.jar", Map.of("org/objectweb/asm/Type.class", "")),
+            jar("config-1.0.jar", Map.of("com/acme/Config.class", "")),
+            jar("scala-xml_2.13-2.0.jar", Map.of("scala/xml/Node.class", "")));
+
+    assertThat(ClassPathDigests.of(classPath, getClass()).byInput())
+        .containsOnlyKeys("jar config-1.0.jar", "jar scala-xml_2.13-2.0.jar");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "io/rankmesh/compute/Compute.class, new, false",
+    "META-INF/versions/21/com/fasterxml/jackson/Fast.class, new, false",
+    "META-INF/services/io.rankmesh.actor.ActorTypeProvider, new, false",
+    "mesh-embedded.conf, new, false",
+    "reference.conf, 'mesh.a = 2, acme.rate = 1', false",
+    "reference.conf, 'mesh.a = 1, acme.rate = 2', true",
+    "mesh.conf, new, true",
+    "org/lib/Api.class, new, true",
+    "META-INF/services/org.lib.Api, new, true"
+  })
+  @DisplayName("CO-22: only the program's part of a fat jar counts")
+  void leavesTheMeshOutOfAFatJar(String file, String content, boolean counts) throws IOException {
+    Map<String, String> files = new HashMap<>();
+    files.put("io/rankmesh/compute/Compute.class", "old");
+    files.put("reference.conf", "mesh.a = 1, acme.rate = 1");
+    Path first = jar("app.jar", files);
+    files.put(file, content);
+
+    ClassPathDigests before = ClassPathDigests.of(List.of(first), getClass());
+    ClassPathDigests after = ClassPathDigests.of(List.of(jar("app.jar", files)), getClass());
+
+    assertThat(changes(before.byInput(), after.byInput())).hasSize(counts ? 1 : 0);
+    assertThat(before.wholeJars()).containsEntry("jar app.jar", ClassPathDigests.checksum(first));
+  }
+
+  private Path jar(String name, Map<String, String> files) throws IOException {
+    Path jar = Files.createDirectory(directory.resolve("build-" + ++builds)).resolve(name);
+    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(jar))) {
+      for (Map.Entry<String, String> file : files.entrySet()) {
+        zip.putNextEntry(new ZipEntry(file.getKey()));
+        zip.write(file.getValue().getBytes(StandardCharsets.UTF_8));
+      }
+    }
+    return jar;
   }
 
   private static LocalMesh meshWith(ClassLoader loader) {
