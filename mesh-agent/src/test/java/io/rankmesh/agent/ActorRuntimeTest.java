@@ -280,7 +280,7 @@ class ActorRuntimeTest {
   void noTaskStartsTooLate() {
     proc.stopActor(TRAINER, STOP_TIMEOUT).expectMessage(new StopActorResult.Success(TRAINER));
     ActorRuntime withoutLease =
-        new GuardedRuntime(TRAINER, () -> false, checkpoint -> {}, kit.system());
+        new GuardedRuntime(TRAINER, () -> false, checkpoint -> {}, Optional.empty(), kit.system());
     AtomicBoolean hasRun = new AtomicBoolean();
 
     for (ActorRuntime late : List.of(runtime, withoutLease)) {

@@ -19,7 +19,9 @@ import java.time.Duration;
  * Its value may therefore be out of date when the member starts, and may never be used.
  *
  * <p>A value that is {@link AutoCloseable} is closed exactly once: after its last member has
- * terminated, or when its move is cancelled. A node prepares the same shard again only after that.
+ * terminated, or when its move is cancelled. It stays open for the asks that its members have begun
+ * and not answered, and for their blocking tasks, but at most for {@code
+ * mesh.proc.ongoing-work-timeout}. A node prepares the same shard again only after the close.
  *
  * @param <P> type of the prepared value
  */

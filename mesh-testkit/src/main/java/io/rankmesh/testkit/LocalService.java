@@ -64,6 +64,10 @@ import java.util.function.IntFunction;
  */
 final class LocalService<M> {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  /** A kill waits for the close of its value, and tests often leave an ask without a reply. */
+  private static final Duration WORK_TIMEOUT = Duration.ofSeconds(3);
+
   private static final Epoch EPOCH = new Epoch(1);
 
   /**
@@ -99,7 +103,7 @@ final class LocalService<M> {
     Mesh mesh = Mesh.wrap(new ControlPlaneClient(system, controlPlane));
     this.client = (ServiceClient) mesh.serviceClient(spec);
     this.preparations =
-        new Preparations(Integer.MAX_VALUE, 0, system.dynamicAccess().classLoader());
+        new Preparations(Integer.MAX_VALUE, 0, WORK_TIMEOUT, system.dynamicAccess().classLoader());
     this.handle = mesh.service(spec);
     Adapter.toClassic(system).registerOnTermination(this::releaseAll);
   }

@@ -19,7 +19,8 @@ record ServiceContext(
         context.getSystem(),
         new ServiceContext(context.getSelf(), timers, setup),
         setup.settings().concurrentPreparations(),
-        setup.settings().resources().capacityBytes());
+        setup.settings().resources().capacityBytes(),
+        setup.procSettings().ongoingWorkTimeout());
   }
 
   @Override

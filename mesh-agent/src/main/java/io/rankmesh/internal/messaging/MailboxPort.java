@@ -56,6 +56,7 @@ public final class MailboxPort implements InboundPort {
 
   /**
    * @param maxOngoingAsks how many asks a guarded receiver may have begun and not answered
+   * @param work counts those asks, if the receiver has a prepared value
    */
   public MailboxPort(
       Router router,
@@ -64,14 +65,15 @@ public final class MailboxPort implements InboundPort {
       Class<?> messages,
       ActorRef<?> receiver,
       Kind kind,
-      OptionalInt maxOngoingAsks) {
+      OptionalInt maxOngoingAsks,
+      Optional<OngoingWork> work) {
     this.router = router;
     this.proc = proc;
     this.id = id;
     this.messages = messages;
     this.receiver = receiver.unsafeUpcast();
     this.kind = kind;
-    this.requests = router.requests().new OfPort(proc, id.owner(), maxOngoingAsks);
+    this.requests = router.requests().new OfPort(proc, id.owner(), maxOngoingAsks, work);
   }
 
   @Override

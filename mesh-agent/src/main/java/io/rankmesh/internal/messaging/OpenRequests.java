@@ -145,13 +145,15 @@ public final class OpenRequests {
     private final Target smallReplies;
     private final Target largeReplies;
     private final OptionalInt maxOngoing;
+    private final Optional<OngoingWork> work;
 
     /** The requests that have begun and are open. Empty unless they are limited. */
     private final Set<Request> ongoing = ConcurrentHashMap.newKeySet();
 
     private final AtomicReference<@Nullable Runnable> onRoom = new AtomicReference<>();
 
-    OfPort(LinkedProc proc, ActorId actor, OptionalInt maxOngoing) {
+    OfPort(LinkedProc proc, ActorId actor, OptionalInt maxOngoing, Optional<OngoingWork> work) {
+      this.work = work;
       this.proc = proc;
       this.maxOngoing = maxOngoing;
       // Replies have their own lanes, so that they never wait for the actors of the caller's node.
@@ -283,6 +285,7 @@ public final class OpenRequests {
     private volatile boolean hasThrown;
     private volatile boolean isOrphan;
     private volatile @Nullable FailureCause blamed;
+    private volatile OngoingWork.@Nullable Piece work; // null unless it may use a prepared value
     private long begunAt; // written before the actor gets the reply reference
     private volatile Trace trace = Trace.NONE;
 
@@ -358,6 +361,12 @@ public final class OpenRequests {
       }
       begunAt = now;
       port.onBegun(this);
+      if (port.work.isPresent()) {
+        work = port.work.get().begin();
+        if (!isOpen()) { // a sweep has closed it, and may have missed the work
+          awaitLateReply();
+        }
+      }
       return true;
     }
 
@@ -379,6 +388,26 @@ public final class OpenRequests {
     void onThrown() {
       hasThrown = true;
       freePlace();
+      endWork();
+    }
+
+    private void endWork() {
+      OngoingWork.Piece begun = work;
+      if (begun != null) {
+        begun.end();
+      }
+    }
+
+    /** Listens for the reply to a closed request, because only that shows the end of its work. */
+    private void awaitLateReply() {
+      OngoingWork.Piece begun = work;
+      if (begun != null) {
+        long now = AwakeClock.nanos();
+        long sinceTimeout = now - arrivedAt - replyTo.timeout().toNanos();
+        LateReply listener = new LateReply(begun);
+        refs.open(name, listener);
+        begun.abandon(now - Math.max(0, sinceTimeout), now, listener.closer(refs, name));
+      }
     }
 
     /** Stops counting this request as ongoing, although it may still be open. */
@@ -415,6 +444,7 @@ public final class OpenRequests {
       boolean isFirst = isSettled.compareAndSet(false, true);
       if (isFirst) {
         trace.fail(why);
+        awaitLateReply(); // replaces this handler before it is closed, so that no reply is missed
         forget();
       }
       return isFirst;
@@ -439,7 +469,10 @@ public final class OpenRequests {
           send(reply);
         } finally {
           forget();
+          endWork(); // only now, because serializing the reply may read the prepared value
         }
+      } else {
+        endWork();
       }
     }
 
@@ -521,6 +554,20 @@ public final class OpenRequests {
     private void report(AskFailure failure) {
       ActorRef<AskFailure> caller = refs.refOn(replyTo.node(), replyTo.ask());
       router.links.tell(caller, failure, FAILURES, returned -> caller.tell(failure));
+    }
+  }
+
+  /** The handler of a request that was closed while its actor was working on it. */
+  private record LateReply(OngoingWork.Piece work) implements Consumer<Object> {
+    @Override
+    public void accept(Object reply) {
+      if (!(reply instanceof AskCancelled)) {
+        work.end();
+      }
+    }
+
+    Runnable closer(ReplyRefs refs, String name) {
+      return () -> refs.close(name, this);
     }
   }
 

@@ -13,6 +13,8 @@ import java.time.Duration;
  * @param stopActorTimeout time that actors have to stop if the request contains no timeout
  * @param abortTimeout time that actors have to stop after an interrupt
  * @param hangTimeout time in one handler after which the member of a service counts as hung
+ * @param ongoingWorkTimeout time for which a prepared value stays open after its last member, for
+ *     the work that the members have begun
  * @param joinInterval delay before the first join retry
  * @param joinIntervalMax maximum delay between join retries
  * @param retryInterval interval at which requests for addresses and reports of failures are resent
@@ -30,6 +32,7 @@ public record ProcSettings(
     Duration stopActorTimeout,
     Duration abortTimeout,
     Duration hangTimeout,
+    Duration ongoingWorkTimeout,
     Duration joinInterval,
     Duration joinIntervalMax,
     Duration retryInterval,
@@ -52,6 +55,7 @@ public record ProcSettings(
         in.duration("stop-actor-timeout"),
         in.duration("advanced.abort-timeout"),
         in.positiveDuration("hang-timeout"),
+        in.duration("ongoing-work-timeout"),
         in.positiveDuration("advanced.join-interval"),
         in.positiveDuration("advanced.join-interval-max"),
         in.positiveDuration("advanced.retry-interval"),

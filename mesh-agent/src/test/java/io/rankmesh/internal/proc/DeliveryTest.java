@@ -146,7 +146,8 @@ class DeliveryTest {
             String.class,
             mailbox.ref(),
             MailboxPort.Kind.GUARDED,
-            OptionalInt.empty())
+            OptionalInt.empty(),
+            Optional.empty())
         .receive(MessageEnvelope.of(Router.CLIENT, TARGET.port(), MessageBody.of(text)), inbox);
     return mailbox.receiveMessage();
   }

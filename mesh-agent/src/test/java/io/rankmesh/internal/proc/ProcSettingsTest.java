@@ -23,6 +23,7 @@ class ProcSettingsTest {
                 Duration.ofSeconds(10),
                 Duration.ofMillis(500),
                 Duration.ofSeconds(10),
+                Duration.ofSeconds(30),
                 Duration.ofMillis(250),
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(1),
@@ -37,7 +38,7 @@ class ProcSettingsTest {
     Config set =
         with(
             "advanced.join = off, start-actor-timeout = 7s, stop-actor-timeout = 0s, advanced.abort-timeout = 0s, advanced.orphan-timeout = 0s, advanced.report-delay = 0s,"
-                + " hang-timeout = 1m, advanced.join-interval = 1s, advanced.join-interval-max = 2s, advanced.retry-interval = 3s,"
+                + " hang-timeout = 1m, ongoing-work-timeout = 2m, advanced.join-interval = 1s, advanced.join-interval-max = 2s, advanced.retry-interval = 3s,"
                 + " advanced.terminated-retention = 0, actor-dispatcher = akka.actor.default-dispatcher");
 
     assertThat(ProcSettings.from(set))
@@ -48,6 +49,7 @@ class ProcSettingsTest {
                 Duration.ZERO,
                 Duration.ZERO,
                 Duration.ofMinutes(1),
+                Duration.ofMinutes(2),
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(3),

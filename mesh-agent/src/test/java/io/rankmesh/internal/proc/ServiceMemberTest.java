@@ -15,9 +15,11 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.actor.Status;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.host.service.Preparations;
+import io.rankmesh.internal.messaging.OngoingWork;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.proc.TestCaster.Answers;
 import io.rankmesh.internal.proc.service.MemberSetup;
@@ -38,10 +40,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -63,6 +67,8 @@ class ServiceMemberTest {
   private static final Duration LEAVE = Duration.ofSeconds(12);
   private static final Duration STEP = Duration.ofSeconds(1);
   private static final HandOver MOVE = new HandOver("a move", GRACE_PERIOD, LEAVE);
+  private static final StopAll STOP =
+      new StopAll("its world is stopped", Optional.of(GRACE_PERIOD));
 
   private final TestNode node =
       new TestNode(
@@ -464,6 +470,95 @@ class ServiceMemberTest {
     passTimeUntilTheExit();
   }
 
+  // Work that outlasts its member
+
+  /** Starts a member with a prepared value, and returns the work that keeps this value open. */
+  private OngoingWork startWithValue(Function<SpawnContext, Behavior<Object>> behavior) {
+    ServiceSpec<Object> service =
+        ServiceSpec.of(
+            SERVICE.name(),
+            "part=1",
+            Object.class,
+            Preparation.of(at -> "value", STEP),
+            (spawn, value) -> {
+              starts.incrementAndGet();
+              return behavior.apply(spawn);
+            });
+    PreparedValue value = prepare(service);
+    start(new MemberSetup<>(service, Optional.of(value), states::add));
+    return value.work();
+  }
+
+  private CompletableFuture<?> workAfterTheExit(OngoingWork work) {
+    node.probe(Object.class).expectTerminated(proc.agent, Waiting.LIMIT);
+    return work.whenEnded(AwakeClock.nanos());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"stop", "kill", "exception"})
+  @DisplayName("HA-39: an ask that has failed for its caller counts as work until its reply")
+  void aFailedAskIsWorkUntilItsReply(String end) {
+    OngoingWork work = startWithValue(spawn -> pooled());
+    Answers answers = ask("slow");
+    Question slow = inPool("slow");
+
+    if (end.equals("exception")) {
+      causeOf(ask("bad"));
+    }
+    proc.agent.unsafeUpcast().tell(end.equals("stop") ? STOP : new ProcAgentCommand.Kill());
+    CompletableFuture<?> ended = workAfterTheExit(work);
+    causeOf(answers);
+    answers.cancel(member);
+    node.awaitRest();
+    assertThat(ended).isNotDone();
+    slow.replyTo().tell("late");
+
+    assertThat(ended).isDone();
+    answers.expectNoMore();
+  }
+
+  @Test
+  @DisplayName("HA-39: asks that were answered, skipped or have thrown keep no value open")
+  void finishedAsksAreNoWork() {
+    OngoingWork work = startWithValue(spawn -> worker());
+    ask("good").next(1);
+    causeOf(ask("bad"));
+    caster.waited = TestCaster.TIMEOUT;
+    ask("late");
+    Waiting.get(caster.deliver(member, 1));
+
+    proc.agent.tell(STOP);
+
+    assertThat(workAfterTheExit(work)).isDone();
+  }
+
+  @Test
+  @DisplayName("HA-39: a blocking task that ignores its interrupt counts as work until it returns")
+  void aBlockingTaskIsWork() {
+    CompletableFuture<String> gate = new CompletableFuture<>();
+    OngoingWork work =
+        startWithValue(spawn -> {
+          spawn
+              .runtime()
+              .runBlocking(
+                  "a merge",
+                  Optional::empty,
+                  () -> {
+                    handled.ref().tell("merging");
+                    gate.join();
+                  });
+          return worker();
+        });
+    handled.expectMessage("merging");
+
+    proc.agent.tell(STOP);
+    CompletableFuture<?> ended = workAfterTheExit(work);
+    assertThat(ended).isNotDone();
+    gate.complete("");
+
+    Waiting.get(ended);
+  }
+
   // Sick members
 
   /** Stands for an index that a full disk can close. */
@@ -512,17 +607,7 @@ class ServiceMemberTest {
                 return Behaviors.same();
               });
             });
-    PreparedValue value =
-        new Preparations(1, 0, getClass().getClassLoader())
-            .start(
-                new Preparations.Request(
-                    SERVICE.proc(0),
-                    "member",
-                    0,
-                    0,
-                    Optional.of(() -> load.load(service.shape().point(0))),
-                    GRACE_PERIOD),
-                () -> {});
+    PreparedValue value = prepare(service);
     start(new MemberSetup<>(service, Optional.of(value), states::add));
     Waiting.until("the member", () -> !states.isEmpty());
     cast("first");
@@ -577,9 +662,7 @@ class ServiceMemberTest {
   // Stops
 
   static Stream<ProcMessage> stops() {
-    return Stream.of(
-        new HandOver("a move", GRACE_PERIOD, GRACE_PERIOD),
-        new StopAll("its world is stopped", Optional.of(GRACE_PERIOD)));
+    return Stream.of(new HandOver("a move", GRACE_PERIOD, GRACE_PERIOD), STOP);
   }
 
   @ParameterizedTest
@@ -799,6 +882,15 @@ class ServiceMemberTest {
               starts.incrementAndGet();
               return behavior;
             }));
+  }
+
+  private PreparedValue prepare(ServiceSpec<Object> service) {
+    Callable<?> load = () -> service.preparation().orElseThrow().load(service.shape().point(0));
+    return new Preparations(1, 0, GRACE_PERIOD, getClass().getClassLoader())
+        .start(
+            new Preparations.Request(
+                SERVICE.proc(0), "member", 0, 0, Optional.of(load), GRACE_PERIOD),
+            () -> {});
   }
 
   private void start(ServiceSpec<Object> service) {

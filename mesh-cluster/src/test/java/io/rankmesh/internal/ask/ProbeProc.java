@@ -42,7 +42,8 @@ final class ProbeProc<M> implements LinkedProc {
             messages,
             probe.ref(),
             MailboxPort.Kind.PLAIN,
-            OptionalInt.empty());
+            OptionalInt.empty(),
+            Optional.empty());
     Links.get(kit.system()).add(this);
   }
 

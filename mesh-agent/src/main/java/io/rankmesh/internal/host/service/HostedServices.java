@@ -79,14 +79,20 @@ public final class HostedServices {
    * Begins without any service.
    *
    * @param capacity the memory for the ranks of all services, in bytes
+   * @param workTimeout how long a prepared value that no member needs stays open for ongoing work
    */
   public HostedServices(
-      ActorSystem<?> system, Context agent, int concurrentPreparations, long capacity) {
+      ActorSystem<?> system,
+      Context agent,
+      int concurrentPreparations,
+      long capacity,
+      Duration workTimeout) {
     this.agent = agent;
     this.capacity = capacity;
     this.shutdown = CoordinatedShutdown.get(system);
     this.preparations =
-        new Preparations(concurrentPreparations, capacity, system.dynamicAccess().classLoader());
+        new Preparations(
+            concurrentPreparations, capacity, workTimeout, system.dynamicAccess().classLoader());
   }
 
   /**
@@ -120,7 +126,8 @@ public final class HostedServices {
 
   /**
    * Returns what a new proc needs to run its service's member; empty if its world is not a service
-   * of this host. The value from the rank's preparation is kept until {@link #onTerminated}.
+   * of this host. The value from the rank's preparation is kept until {@link #onTerminated}, and
+   * then for the work that the member has begun.
    */
   public Optional<MemberSetup<?>> start(ProcIncarnation proc) {
     return of(proc.id()).map(service -> service.start(proc));

@@ -3,8 +3,10 @@ package io.rankmesh.internal.host.service;
 import akka.Done;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.concurrent.Threads;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.messaging.OngoingWork;
 import io.rankmesh.internal.proc.service.PreparedValue;
 import io.rankmesh.internal.protocol.service.ServiceReport.Loads;
 import io.rankmesh.internal.time.AwakeClock;
@@ -38,6 +40,10 @@ import org.slf4j.LoggerFactory;
  * <p>A load begins only when its rank fits into the node's capacity. The control plane assigns no
  * more than that, but it can't know when a cancelled load has returned or a value has been closed.
  *
+ * <p>A value is closed only when its {@link OngoingWork} has ended or has timed out, because a
+ * query that reads a closed file mapping can crash the JVM. Until then, the value keeps its memory
+ * and its shard.
+ *
  * <p>Thread-safe. It is not part of an actor, because it must still close a value that arrives
  * after the host has stopped.
  */
@@ -46,9 +52,13 @@ public final class Preparations {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(3);
   private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
+  /** After this time without a reply, an ask has probably been forgotten, and delays no close. */
+  private static final Duration LONGEST_WORK = Duration.ofMinutes(5);
+
   private final int maxRunning;
   private final long capacityBytes;
   private final ClassLoader loader;
+  private final Duration workTimeout;
   private final Duration retryDelay;
   private final Set<Task> waiting = new LinkedHashSet<>();
 
@@ -85,13 +95,21 @@ public final class Preparations {
       Duration timeAllowed) {}
 
   /**
+   * @param workTimeout how long a value that no member needs stays open for ongoing work
    * @param loader the context class loader for the application's code
    */
-  public Preparations(int maxRunning, long capacityBytes, ClassLoader loader) {
-    this(maxRunning, capacityBytes, loader, RETRY_DELAY);
+  public Preparations(
+      int maxRunning, long capacityBytes, Duration workTimeout, ClassLoader loader) {
+    this(maxRunning, capacityBytes, workTimeout, loader, RETRY_DELAY);
   }
 
-  Preparations(int maxRunning, long capacityBytes, ClassLoader loader, Duration retryDelay) {
+  Preparations(
+      int maxRunning,
+      long capacityBytes,
+      Duration workTimeout,
+      ClassLoader loader,
+      Duration retryDelay) {
+    this.workTimeout = workTimeout;
     this.retryDelay = retryDelay;
     this.maxRunning = maxRunning;
     this.capacityBytes = capacityBytes;
@@ -150,7 +168,7 @@ public final class Preparations {
       urgent.remove(task);
       reservations.remove(task);
       task.thread.ifPresent(Thread::interrupt);
-      task.value.thenAccept(value -> onOwnThread(() -> close(task, value)));
+      task.value.thenAccept(value -> afterWork(task, () -> close(task, value)));
     }
   }
 
@@ -171,11 +189,40 @@ public final class Preparations {
       Optional<?> old = task.value.join();
       task.value = new CompletableFuture<>();
       task.isUrgent = true;
-      onOwnThread(() -> {
-        close(task, old);
-        enqueue(task);
-      });
+      afterWork(
+          task,
+          () -> {
+            close(task, old);
+            enqueue(task);
+          });
+      task.work = newWork();
     }
+  }
+
+  private OngoingWork newWork() {
+    return new OngoingWork(max(LONGEST_WORK, workTimeout));
+  }
+
+  /** Runs code of the application when no work uses the task's current value any more. */
+  private void afterWork(Task task, Runnable code) {
+    OngoingWork work = task.work;
+    CompletableFuture<Done> ended = work.whenEnded(AwakeClock.nanos());
+    if (!ended.isDone()) {
+      LOG.info(
+          "{}: its prepared value stays open for up to {} s, because an ask has no reply yet, or a blocking task is running",
+          task.request.name,
+          workTimeout.toSeconds());
+      AwakeClock.onTimeout(ended, workTimeout, () -> giveUp(task, work));
+    }
+    Futures.always(ended, () -> onOwnThread(code));
+  }
+
+  private void giveUp(Task task, OngoingWork work) {
+    LOG.warn(
+        "{}: closing its prepared value, although an ask has no reply after {} s, or a blocking task is running; reply to every ask, or raise mesh.proc.ongoing-work-timeout if the work takes longer",
+        task.request.name,
+        workTimeout.toSeconds());
+    work.giveUp();
   }
 
   private synchronized void enqueue(Task task) {
@@ -340,6 +387,7 @@ public final class Preparations {
     private final Runnable onChange;
     private volatile CompletableFuture<Optional<?>> value = new CompletableFuture<>();
     private final CompletableFuture<Done> closed = new CompletableFuture<>();
+    private volatile OngoingWork work = newWork();
     private Optional<Thread> thread = Optional.empty();
     private boolean isUrgent;
     private boolean isOverdue;
@@ -370,6 +418,11 @@ public final class Preparations {
     @Override
     public Duration loadTime() {
       return loadTime;
+    }
+
+    @Override
+    public OngoingWork work() {
+      return work;
     }
 
     @Override

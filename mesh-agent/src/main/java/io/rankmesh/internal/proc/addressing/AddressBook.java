@@ -192,7 +192,8 @@ public final class AddressBook {
             SystemMessage.class,
             controlPlane,
             MailboxPort.Kind.PLAIN,
-            OptionalInt.empty());
+            OptionalInt.empty(),
+            Optional.empty());
     return message -> router.sendHere(message, port);
   }
 

@@ -23,6 +23,7 @@ import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.messaging.MailboxPort;
 import io.rankmesh.internal.messaging.MailboxPort.Kind;
+import io.rankmesh.internal.messaging.OngoingWork;
 import io.rankmesh.internal.messaging.OrphanedRequests;
 import io.rankmesh.internal.messaging.Outcome;
 import io.rankmesh.internal.messaging.Router;
@@ -232,9 +233,14 @@ public final class ProcMessaging implements LinkedProc {
    * the port that its predecessor has left open.
    *
    * @param service present if the actor is its member
+   * @param work present if the actor has a prepared value
    */
   public void openInbox(
-      ActorId actor, Class<?> messages, ActorRef<?> child, Optional<ServiceSpec<?>> service) {
+      ActorId actor,
+      Class<?> messages,
+      ActorRef<?> child,
+      Optional<ServiceSpec<?>> service,
+      Optional<OngoingWork> work) {
     owners.add(actor);
     MailboxPort inherited = ports.get(actor.inbox());
     if (inherited == null) {
@@ -242,7 +248,7 @@ public final class ProcMessaging implements LinkedProc {
       OptionalInt limit = service.map(ServiceSpec::maxOngoingAsks).orElse(OptionalInt.empty());
       open(
           actor.inbox(),
-          new MailboxPort(router, this, actor.inbox(), messages, child, kind, limit));
+          new MailboxPort(router, this, actor.inbox(), messages, child, kind, limit, work));
     } else {
       inherited.passTo(child);
     }
@@ -259,7 +265,15 @@ public final class ProcMessaging implements LinkedProc {
   <M> void open(PortId port, Class<M> messages, ActorRef<M> receiver) {
     open(
         port,
-        new MailboxPort(router, this, port, messages, receiver, Kind.PLAIN, OptionalInt.empty()));
+        new MailboxPort(
+            router,
+            this,
+            port,
+            messages,
+            receiver,
+            Kind.PLAIN,
+            OptionalInt.empty(),
+            Optional.empty()));
   }
 
   private void open(PortId id, MailboxPort port) {

@@ -82,7 +82,6 @@ public record ActorRequests(
             origin,
             spawn.messages(),
             Optional.empty(),
-            /* service= */ Optional.empty(),
             (ports, runtime) -> spawn.behavior().apply(ports))
         .whenComplete((reference, failure) -> {
           if (failure == null) {
@@ -187,7 +186,6 @@ public record ActorRequests(
         origin,
         type.messages(),
         type.stopMessage(),
-        /* service= */ Optional.empty(),
         (ports, runtime) -> {
           Object decoded = decode(unread.getAndSet(null), type);
           SpawnContext context =

@@ -13,6 +13,7 @@ import io.rankmesh.actor.FailureCause.OwnerTimedOut;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.messaging.OngoingWork;
 import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcAgentCommand.StopRequest;
 import io.rankmesh.internal.proc.ProcMode;
@@ -167,7 +168,6 @@ public final class ActorLifecycle {
   /**
    * Starts an actor.
    *
-   * @param service present if the actor is its member
    * @param behavior creates the behaviour from the ports and the runtime of the new actor
    * @return the actor when it has started; fails with IllegalStateException if it did not start
    */
@@ -176,7 +176,17 @@ public final class ActorLifecycle {
       Origin origin,
       Class<M> messages,
       Optional<M> stopMessage,
+      BiFunction<Ports, ActorRuntime, Behavior<M>> behavior) {
+    return start(name, origin, messages, stopMessage, Optional.empty(), Optional.empty(), behavior);
+  }
+
+  private <M> CompletableFuture<ActorRef<Object>> start(
+      String name,
+      Origin origin,
+      Class<M> messages,
+      Optional<M> stopMessage,
       Optional<ServiceSpec<?>> service,
+      Optional<OngoingWork> work,
       BiFunction<Ports, ActorRuntime, Behavior<M>> behavior) {
     Optional<String> obstacle = ledger.start(name, origin, setup.now());
     if (obstacle.isPresent()) {
@@ -187,7 +197,7 @@ public final class ActorLifecycle {
     keepalives.started(actor);
     ActorGuard<M> guard = new ActorGuard<>(actor, mayRun, stopMessage, service);
     GuardedRuntime runtime =
-        new GuardedRuntime(actor, mayRun, this::sendCheckpoint, context.getSystem());
+        new GuardedRuntime(actor, mayRun, this::sendCheckpoint, work, context.getSystem());
     CompletableFuture<ActorRef<Object>> begun = new CompletableFuture<>();
 
     AtomicReference<Optional<String>> refusal = new AtomicReference<>(Optional.empty());
@@ -195,7 +205,7 @@ public final class ActorLifecycle {
     Supplier<Behavior<M>> factory = () -> create(() -> behavior.apply(ports, runtime), refusal);
     ActorRef<Object> ref =
         context.spawn(
-            Behaviors.intercept(() -> guard, begin(actor, messages, service, factory)),
+            Behaviors.intercept(() -> guard, begin(actor, messages, service, work, factory)),
             name,
             MeshProps.on(setup.settings().actorDispatcher()));
     context.watch(ref);
@@ -209,13 +219,23 @@ public final class ActorLifecycle {
   /**
    * Starts the member of a service. It may take any time to create its behaviour, and an exception
    * during that time is an ordinary failure of the actor.
+   *
+   * @param work counts what the member begins, if it has a prepared value
    */
   public <M> void startMember(
-      ServiceSpec<M> service, BiFunction<Ports, ActorRuntime, Behavior<M>> behavior) {
+      ServiceSpec<M> service,
+      Optional<OngoingWork> work,
+      BiFunction<Ports, ActorRuntime, Behavior<M>> behavior) {
     String name = service.id().name();
     Origin origin = new Origin("service", Optional.empty(), setup.proc().rank(), false);
     if (!start(
-            name, origin, service.messages(), service.stopMessage(), Optional.of(service), behavior)
+            name,
+            origin,
+            service.messages(),
+            service.stopMessage(),
+            Optional.of(service),
+            work,
+            behavior)
         .isCompletedExceptionally()) {
       ActorId actor = setup.proc().actor(name, 0);
       timers.cancel(actor);
@@ -249,11 +269,12 @@ public final class ActorLifecycle {
       ActorId actor,
       Class<M> messages,
       Optional<ServiceSpec<?>> service,
+      Optional<OngoingWork> work,
       Supplier<Behavior<M>> behavior) {
     ActorRef<ProcAgentCommand> agent = context.getSelf();
     return Behaviors.setup(child -> {
       // The inbox opens before the actor can send.
-      messaging.openInbox(actor, messages, child.getSelf(), service);
+      messaging.openInbox(actor, messages, child.getSelf(), service, work);
       Behavior<M> created = behavior.get();
       Behavior<M> begun = Behavior.validateAsInitial(Behavior.start(created, child));
       if (Behavior.isAlive(begun)) {

@@ -5,6 +5,7 @@ import io.rankmesh.actor.ActorRuntime;
 import io.rankmesh.actor.ActorRuntime.PeerProgress;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.internal.code.ProgramFiles;
+import io.rankmesh.internal.messaging.OngoingWork;
 import io.rankmesh.internal.proc.lifecycle.BlockingTasks.Task;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.topology.ActorId;
@@ -30,6 +31,7 @@ public final class GuardedRuntime implements ActorRuntime {
 
   private final ActorId actor;
   private final BooleanSupplier mayRun;
+  private final Optional<OngoingWork> work;
   private final ActorSystem<?> system;
   private final BlockingTasks pool;
   private final Set<Task> tasks = ConcurrentHashMap.newKeySet();
@@ -38,11 +40,16 @@ public final class GuardedRuntime implements ActorRuntime {
   private final WaitedTime waited;
   private volatile boolean hasEnded;
 
+  /**
+   * @param work counts the tasks, if the actor has a prepared value
+   */
   public GuardedRuntime(
       ActorId actor,
       BooleanSupplier mayRun,
       Consumer<String> sendCheckpoint,
+      Optional<OngoingWork> work,
       ActorSystem<?> system) {
+    this.work = work;
     this.actor = actor;
     this.mayRun = mayRun;
     this.system = system;
@@ -67,6 +74,7 @@ public final class GuardedRuntime implements ActorRuntime {
   }
 
   private void run(Task task, FutureTask<Void> code) {
+    Optional<OngoingWork.Piece> piece = work.map(OngoingWork::begin);
     tasks.add(task); // before the check, so that either this thread or end() cancels the task
     try {
       if (hasEnded || !mayRun.getAsBoolean()) {
@@ -75,6 +83,7 @@ public final class GuardedRuntime implements ActorRuntime {
       code.run();
     } finally {
       tasks.remove(task);
+      piece.ifPresent(OngoingWork.Piece::end);
     }
   }
 

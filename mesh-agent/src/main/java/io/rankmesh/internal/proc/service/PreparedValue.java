@@ -1,5 +1,6 @@
 package io.rankmesh.internal.proc.service;
 
+import io.rankmesh.internal.messaging.OngoingWork;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,9 @@ public interface PreparedValue {
   /** Returns how long the preparation of the value has taken. */
   Duration loadTime();
 
-  /** Closes the value, and prepares another. No member may be using it. */
+  /** Returns the work that keeps the current value open after its last member has terminated. */
+  OngoingWork work();
+
+  /** Closes the value when its work has ended, and prepares another. No member may be running. */
   void reload();
 }

@@ -177,6 +177,7 @@ public final class ServiceMember<M> {
     Shape shape = service.shape();
     actors.startMember(
         service,
+        service.preparation().flatMap(any -> member.prepared()).map(PreparedValue::work),
         (ports, runtime) ->
             service.create(
                 new SpawnContext(
@@ -190,12 +191,7 @@ public final class ServiceMember<M> {
                 prepared.join()));
   }
 
-  /** Replaces the value, as soon as no work of a failed member needs it any more. */
   private void reload() {
-    if (hasOrphans()) {
-      timers.startSingleTimer(new ProcAgentCommand.StartMember(), MIN_BACKOFF);
-      return;
-    }
     LOG.warn("{}: keeps failing, so its prepared value is closed, and prepared again", name);
     isReloadDue = false;
     health.onReload();
@@ -370,7 +366,7 @@ public final class ServiceMember<M> {
         new ProcAgentCommand.OrphansOverdue(requests), setup.settings().stopActorTimeout());
   }
 
-  /** Returns whether work of a member that has failed may still reply, and use the value. */
+  /** Returns whether work of a member that has failed may still reply. */
   public boolean hasOrphans() {
     orphans.removeIf(requests -> !requests.isAnyOpen());
     return !orphans.isEmpty();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.internal.host.service.Preparations.Request;
 import io.rankmesh.internal.host.service.Preparations.Task;
+import io.rankmesh.internal.messaging.OngoingWork;
 import io.rankmesh.internal.protocol.service.ServiceReport.Loads;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.WorldId;
@@ -21,13 +22,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PreparationsTest {
   private static final WorldId INDEX = new WorldId("index");
   private static final long CAPACITY = 10;
 
   private final Preparations preparations =
-      new Preparations(1, CAPACITY, getClass().getClassLoader());
+      new Preparations(1, CAPACITY, Duration.ofDays(1), getClass().getClassLoader());
   private final List<String> steps = new CopyOnWriteArrayList<>();
   private final CompletableFuture<String> gate = new CompletableFuture<>();
 
@@ -139,7 +142,9 @@ class PreparationsTest {
 
   @Test
   void aFailedLoadIsRepeatedUntilItSucceeds() {
-    Preparations eager = new Preparations(1, CAPACITY, getClass().getClassLoader(), Duration.ZERO);
+    Preparations eager =
+        new Preparations(
+            1, CAPACITY, Duration.ofDays(1), getClass().getClassLoader(), Duration.ZERO);
     AtomicInteger attempts = new AtomicInteger();
     Task task =
         eager.start(
@@ -157,6 +162,48 @@ class PreparationsTest {
 
     assertThat(attempts).hasValue(3);
     assertThat(task.error()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @DisplayName("HA-39: a value keeps its shard and its memory until its work has ended")
+  void aValueStaysOpenForItsWork(boolean isReload) {
+    Task task = start(/* rank= */ 0, /* shard= */ 0, /* bytes= */ 6);
+    get(task.value());
+    OngoingWork.Piece query = task.work().begin();
+
+    if (isReload) {
+      task.reload();
+    } else {
+      preparations.release(task);
+      task = start(/* rank= */ 0, /* shard= */ 0, /* bytes= */ 6);
+    }
+    get(start(/* rank= */ 1, /* shard= */ 1, /* bytes= */ 0).value());
+    assertThat(preparations.loads(INDEX).held()).contains(0);
+    steps.add("reply");
+    query.end();
+
+    get(task.value());
+    assertThat(steps)
+        .containsExactly("load rank 0", "load rank 1", "reply", "close rank 0", "load rank 0");
+    task.work().begin();
+    assertThat(task.work().whenEnded(/* now= */ 0)).as("the work of the next value").isNotDone();
+  }
+
+  @Test
+  @DisplayName("HA-39: a value is closed when its work has timed out")
+  void workThatNeverEndsKeepsNoValueOpen() {
+    Preparations impatient =
+        new Preparations(
+            1, CAPACITY, /* workTimeout= */ Duration.ZERO, getClass().getClassLoader());
+    Task task = impatient.start(request(0, recorded("first", () -> "")), () -> {});
+    get(task.value());
+    task.work().begin();
+
+    impatient.release(task);
+
+    get(impatient.whenClosed());
+    assertThat(steps).containsExactly("load first", "close first");
   }
 
   @Test
