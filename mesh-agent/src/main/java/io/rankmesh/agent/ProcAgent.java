@@ -418,6 +418,7 @@ public final class ProcAgent {
             ProcAgentCommand.MailboxTimeout.class,
             then(timer -> stop.handover().returnMailboxOfService()))
         .onMessage(ProcAgentCommand.MemberStopTimeout.class, then(stop::onMemberTimeout))
+        .onMessage(ProcAgentCommand.BacklogTimeout.class, then(timer -> stop.onBacklogTimeout()))
         .onMessage(ProcAgentCommand.ProcStopTimeout.class, then(stop::onTimeout))
         .onMessage(ProcAgentCommand.ProcAbortTimeout.class, timer -> stop.onAbortTimeout())
         .onMessage(ProcAgentCommand.CheckStopped.class, timer -> stop.terminateIfStopped())

@@ -142,7 +142,7 @@ class DependencyIT {
     try (Program program = project.run(PersistentProgram.class.getName())) {
       assertThat(program.awaitExit()).as(program::toString).isZero();
       assertThat(program.stdout().text())
-          .contains("after a restart: 100 events", "after a bad message: 101 events");
+          .contains("after a restart: 100 events", "after a bad message: 102 events");
     }
   }
 

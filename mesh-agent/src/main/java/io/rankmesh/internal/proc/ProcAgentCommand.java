@@ -88,6 +88,9 @@ public sealed interface ProcAgentCommand extends DeadLetterSuppression {
    */
   record MemberStopTimeout(Duration after) implements ProcAgentCommand {}
 
+  /** Timer: the persistent member of a stopping proc must begin no further write. */
+  record BacklogTimeout(Duration after) implements ProcAgentCommand {}
+
   /** The time for all actors of a stopping proc has expired. */
   record ProcStopTimeout(Duration after) implements ProcAgentCommand {}
 

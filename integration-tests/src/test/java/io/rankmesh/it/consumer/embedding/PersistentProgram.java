@@ -30,6 +30,7 @@ public final class PersistentProgram {
         inmem.event-adapters.gate = "%s"
         inmem.event-adapter-bindings."java.lang.String" = gate
       }
+      akka.persistence.typed.stash-capacity = 10
       akka.persistence.journal.inmem.circuit-breaker.call-timeout = 10m
       akka.coordinated-shutdown.phases.before-cluster-shutdown.timeout = 5s
       mesh.client.grace-period = 10m
@@ -66,10 +67,10 @@ public final class PersistentProgram {
     ActorMesh<Command> counter =
         mesh.service("counter", "part=1", Command.class, spawn -> new Counter());
     printCount("at first", counter);
+    counter.deliver(new Add()).join();
     for (int i = 0; i < 99; i++) {
       counter.cast(new Add());
     }
-    counter.deliver(new Add()).join();
 
     var restarted = mesh.admin().restart(SliceName.parse("counter"));
     Status status;
@@ -81,6 +82,7 @@ public final class PersistentProgram {
     restarted.join();
     printCount("after a restart", counter);
 
+    counter.cast(new Add());
     counter.cast(new Fail());
     counter.cast(new Add());
     printCount("after a bad message", counter);
@@ -106,7 +108,7 @@ public final class PersistentProgram {
         when + ": " + counter.ask(Integer.class, Count::new).one().join() + " events");
   }
 
-  /** Blocks the journal, so that the member stashes its commands. */
+  /** Blocks the journal, so that the member has a backlog. */
   public static final class Gate implements WriteEventAdapter {
     @Override
     public String manifest(Object event) {

@@ -115,12 +115,13 @@ public final class Handover {
 
   /**
    * Lets the member of a service begin no further message of the mesh. The senders get these
-   * messages back, and send them to the member's successor.
+   * messages back, and send them to the member's successor. A persistent member goes on, because
+   * its backlog may be from senders that are shutting down with it.
    */
   public void returnMailboxOfService() {
     actors.running().stream()
         .map(GuardedActor::guard)
-        .filter(ActorGuard::isOfService)
+        .filter(guard -> guard.isOfService() && !guard.isPersistentMember())
         .forEach(ActorGuard::skipDeliveries);
   }
 

@@ -11,7 +11,9 @@ import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
+import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
 import io.rankmesh.internal.proc.service.ServiceMember;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.Ack;
@@ -87,8 +89,7 @@ public record ProcStop(
       handover.begin(request);
       markStopping(request.gracePeriod(), request.reason());
     } else if (handover.shorten(request.gracePeriod())) {
-      timers.startSingleTimer(
-          new ProcAgentCommand.ProcStopTimeout(request.gracePeriod()), request.gracePeriod());
+      startTimers(request.gracePeriod());
     }
     return terminateIfStopped();
   }
@@ -106,13 +107,29 @@ public record ProcStop(
   private void markStopping(Duration stopTimeout, String reason) {
     context.getLog().debug("{}: stopping: {}", setup.proc(), reason);
     ledger.stopAll(reason, setup.now());
+    startTimers(stopTimeout);
+  }
+
+  private void startTimers(Duration stopTimeout) {
     timers.startSingleTimer(new ProcAgentCommand.ProcStopTimeout(stopTimeout), stopTimeout);
+    if (member.isPresent()) { // the last eighth is for the write that is under way
+      Duration forBacklog = stopTimeout.minus(stopTimeout.dividedBy(8));
+      timers.startSingleTimer(new ProcAgentCommand.BacklogTimeout(forBacklog), forBacklog);
+    }
+  }
+
+  /** Lets a persistent member begin no further write. The rest goes back to the senders. */
+  public void onBacklogTimeout() {
+    actors.running().stream()
+        .map(GuardedActor::guard)
+        .filter(ActorGuard::isPersistentMember)
+        .forEach(ActorGuard::skipDeliveries);
   }
 
   /** Ends the grace period of a service's proc early, unless its member is storing a backlog. */
   public void onMemberTimeout(ProcAgentCommand.MemberStopTimeout timeout) {
     if (actors.running().stream()
-        .anyMatch(actor -> actor.guard().isOfService() && !actor.guard().isFinishingWrites())) {
+        .anyMatch(actor -> actor.guard().isOfService() && !actor.guard().isPersistentMember())) {
       onTimeout(new ProcAgentCommand.ProcStopTimeout(timeout.after()));
     }
   }

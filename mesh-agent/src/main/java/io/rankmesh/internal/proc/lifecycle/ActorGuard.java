@@ -57,13 +57,12 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   private volatile Optional<akka.actor.ActorContext> started = Optional.empty();
   private volatile boolean skipsDeliveries;
   private volatile boolean isStopUrgent;
-  private volatile boolean isFinishingWrites;
+  private volatile @Nullable HeldMessages held; // set when the actor starts
   private volatile Optional<Failure> failure = Optional.empty();
   private volatile Optional<Handled> handled = Optional.empty();
   private volatile OptionalInt failedMessage = OptionalInt.empty();
 
   // Accessed only by the thread that runs the actor.
-  private @Nullable HeldMessages held; // set when the actor starts
   private @Nullable Delivery handed;
   private int samples;
   private long sampledAt;
@@ -134,9 +133,10 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     return service.isPresent();
   }
 
-  /** Returns whether the actor is persistent, and has been asked to stop. */
-  public boolean isFinishingWrites() {
-    return isFinishingWrites;
+  /** Returns whether the actor is the member of a service, and uses Akka Persistence. */
+  public boolean isPersistentMember() {
+    HeldMessages messages = held;
+    return messages != null && messages.isPersistentMember();
   }
 
   /** Returns where the actor has failed, if the caller has to log that failure. */
@@ -157,10 +157,12 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   /**
    * Makes the actor stop without first handling the messages that are ahead of the {@link Stop} in
    * its mailbox. An actor that has work to finish still gets messages that were sent directly to
-   * its ActorRef, such as the replies of its journal.
+   * its ActorRef, such as the replies of its journal. A persistent member still stores its backlog.
    */
   void makeStopUrgent() {
-    skipsDeliveries = true;
+    if (!isPersistentMember()) {
+      skipsDeliveries = true;
+    }
     isStopUrgent = true;
   }
 
@@ -181,7 +183,7 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   @Override
   public Behavior<M> aroundStart(TypedActorContext<Object> context, PreStartTarget<M> target) {
     started = Optional.of(Adapter.toClassic(context.asJava()));
-    held = new HeldMessages(context.asJava(), () -> skipsDeliveries);
+    held = new HeldMessages(context.asJava(), isOfService(), () -> skipsDeliveries);
     // Under OpenTelemetry's agent, a restarted actor would inherit the failed request's trace.
     Trace.Scope trace = Trace.empty().enter();
     try (trace) {
@@ -269,9 +271,6 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     boolean isFirst = !isStopping;
     isStopping = true;
     skipsDeliveries = true;
-    if (BehaviorInternals.isPersistent(context)) {
-      isFinishingWrites = true;
-    }
     if (stopMessage.isEmpty()) {
       context.asJava().scheduleOnce(STOP_INTERVAL, context.asJava().getSelf(), new Stop());
       return run(Stop.class, () -> BehaviorInternals.signalStop(context).narrow());

@@ -8,6 +8,8 @@ import akka.actor.typed.internal.InterceptorImpl;
 import akka.actor.typed.internal.PoisonPill;
 import akka.actor.typed.internal.UnstashException;
 import akka.actor.typed.javadsl.Behaviors;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -16,15 +18,60 @@ import java.util.stream.Stream;
  * the methods only while the actor handles a message.
  */
 final class BehaviorInternals {
+  private static final String AKKA = Done.class.getPackageName() + ".";
+
   /** The package of Akka Persistence, which need not be on the class path. */
-  private static final String PERSISTENCE = Done.class.getPackageName() + ".persistence.";
+  private static final String PERSISTENCE = AKKA + "persistence.";
+
+  /**
+   * For an interceptor of Akka Persistence, the only behaviour in which its actor does not stash
+   * commands. Empty for a version that has no such class, whose actors then never count as busy.
+   */
+  private static final ClassValue<Optional<Class<?>>> IDLE_BEHAVIOR =
+      new ClassValue<>() {
+        @Override
+        protected Optional<Class<?>> computeValue(Class<?> interceptor) {
+          String name = interceptor.getPackageName() + ".Running$HandlingCommands";
+          try {
+            return name.startsWith(PERSISTENCE)
+                ? Optional.of(Class.forName(name, false, interceptor.getClassLoader()))
+                : Optional.empty();
+          } catch (ClassNotFoundException otherVersion) {
+            return Optional.empty();
+          }
+        }
+      };
 
   private BehaviorInternals() {}
 
   /** Returns whether the actor runs an EventSourcedBehavior or a DurableStateBehavior. */
   static boolean isPersistent(TypedActorContext<?> context) {
-    return interceptors(context)
-        .anyMatch(layer -> layer.interceptor().getClass().getName().startsWith(PERSISTENCE));
+    Behavior<?> layer = context.asScala().currentBehavior();
+    while (layer instanceof InterceptorImpl<?, ?> outer) { // no stream: this runs for each message
+      if (outer.interceptor().getClass().getName().startsWith(PERSISTENCE)) {
+        return true;
+      }
+      layer = outer.nestedBehavior();
+    }
+    return false;
+  }
+
+  /**
+   * Returns whether a persistent actor would stash a command now, because it is recovering, writing
+   * or waiting for its restart.
+   */
+  static boolean wouldStash(TypedActorContext<?> context) {
+    List<InterceptorImpl<?, ?>> layers = interceptors(context).toList();
+    Behavior<?> innermost = layers.getLast().nestedBehavior();
+    return innermost.equals(Behaviors.empty())
+        || layers.stream()
+            .flatMap(layer -> IDLE_BEHAVIOR.get(layer.interceptor().getClass()).stream())
+            .anyMatch(idle -> !idle.isInstance(innermost));
+  }
+
+  /** Returns whether a message is one of Akka's own, such as the reply of a journal. */
+  static boolean isFromAkka(Object message) {
+    return message.getClass().getName().startsWith(AKKA);
   }
 
   /**
