@@ -154,8 +154,9 @@ public final class ServiceSpec<M> {
    * this message once, after its last cast or ask. It should finish its work, and then return
    * {@code Behaviors.stopped()}. A member that takes too long is stopped by force, with a warning.
    *
-   * <p>Use it for work that the mesh can't see: in a stash, a buffer, a future or a child. An
-   * {@code EventSourcedBehavior} or {@code DurableStateBehavior} finishes its writes without one.
+   * <p>Use it for work that the mesh can't see: in a buffer, a future or a child. Without one, a
+   * member still empties its {@code StashBuffer}, and an {@code EventSourcedBehavior} or {@code
+   * DurableStateBehavior} finishes its writes.
    *
    * @param message shared by the members on this node, and never serialized
    */

@@ -702,6 +702,36 @@ class ServiceMemberTest {
     assertThat(warnings()).isEmpty();
   }
 
+  @ParameterizedTest
+  @MethodSource("stops")
+  @DisplayName("PA-28: a member without a stop message empties its own stash before it stops")
+  void emptiesItsOwnStash(ProcMessage stop) {
+    start(declare(stashingUntilWritten()));
+    Waiting.get(caster.deliver(member, 1));
+
+    proc.agent.tell(stop);
+    proc.settle();
+    pass(STEP);
+    proc.settle();
+    self.tell("written");
+
+    handled.expectMessage(1);
+    passTimeUntilTheExit();
+    assertThat(warnings()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("PA-28: a stash that its member never empties is lost with a warning")
+  void warnsOfALostStash() {
+    start(declare(stashingUntilWritten()));
+    Waiting.get(caster.deliver(member, 1));
+
+    proc.agent.tell(MOVE);
+    passTimeUntilTheExit();
+
+    assertThat(warnings()).singleElement().asString().contains("loses what it has stashed");
+  }
+
   @Test
   void aMemberThatIgnoresSignalsStopsAtOnce() {
     start(declare(Behaviors.supervise(Behaviors.ignore()).onFailure(SupervisorStrategy.restart())));

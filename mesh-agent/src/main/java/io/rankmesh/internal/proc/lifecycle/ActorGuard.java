@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * lease of its host has expired, an actor receives only PostStop, to release its resources.
  *
  * <p>The guard also stops its actor in order, so that the actor finishes what it has taken. It
- * passes on the actor's stop message, or else the signal that Akka Persistence knows.
+ * passes on the actor's stop message, or else the signal that Akka Persistence knows. The member of
+ * a service that has no stop message also gets the time to empty its own stashes.
  *
  * <p>Each message costs a few writes, a compare-and-set and a clock read.
  */
@@ -69,6 +70,7 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   private OptionalLong skippedAt = OptionalLong.empty();
   private boolean isRunning;
   private boolean isStopping;
+  private boolean isEmptyingStash;
   private boolean hasBegunDelivery;
 
   /** A message in an actor's mailbox that is meant for its guard. */
@@ -215,7 +217,7 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     if (message instanceof Stop) {
       return onStop(context, target);
     }
-    if (isStopUrgent && hasNothingToFinish(context)) {
+    if (isStopUrgent && !isEmptyingStash && hasNothingToFinish(context) && !findStash(context)) {
       context.asJava().getSystem().deadLetters().tell(message);
       return Behaviors.stopped();
     }
@@ -264,7 +266,20 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
         && !BehaviorInternals.mayBeRestarting(context);
   }
 
+  /** Looks for stashed messages that a member would lose if it stopped now. */
+  private boolean findStash(TypedActorContext<Object> context) {
+    isEmptyingStash =
+        isOfService() && stopMessage.isEmpty() && BehaviorInternals.hasStashed(context);
+    return isEmptyingStash;
+  }
+
   private Behavior<M> onStop(TypedActorContext<Object> context, ReceiveTarget<M> target) {
+    boolean hadStash = isEmptyingStash; // its last message gets one more interval
+    if (findStash(context) || hadStash) {
+      skipsDeliveries = true;
+      context.asJava().scheduleOnce(STOP_INTERVAL, context.asJava().getSelf(), new Stop());
+      return Behaviors.same();
+    }
     if (hasNothingToFinish(context)) {
       return Behaviors.stopped();
     }

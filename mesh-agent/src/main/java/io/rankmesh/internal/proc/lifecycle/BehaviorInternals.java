@@ -69,6 +69,11 @@ final class BehaviorInternals {
             .anyMatch(idle -> !idle.isInstance(innermost));
   }
 
+  /** Returns whether the actor has a message in a stash. Slow. */
+  static boolean hasStashed(TypedActorContext<?> context) {
+    return Stashes.holdAny(context.asScala().currentBehavior(), context);
+  }
+
   /** Returns whether a message is one of Akka's own, such as the reply of a journal. */
   static boolean isFromAkka(Object message) {
     return message.getClass().getName().startsWith(AKKA);
