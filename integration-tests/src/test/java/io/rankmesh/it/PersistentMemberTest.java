@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
@@ -20,6 +21,7 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.SliceName;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,6 +40,9 @@ import org.junit.jupiter.api.TestInfo;
 @Tag("slow")
 class PersistentMemberTest {
   private static final int STASH_CAPACITY = 20;
+  private static final SupervisorStrategy BACKOFF =
+      SupervisorStrategy.restartWithBackoff(Duration.ofMillis(50), Duration.ofMillis(50), 0)
+          .withStashCapacity(STASH_CAPACITY);
   private static final String SETTINGS =
       """
       akka.actor.provider = cluster
@@ -66,7 +71,7 @@ class PersistentMemberTest {
 
   record Add(int number) implements Command {}
 
-  record Fail() implements Command {}
+  record Fail(boolean isSupervised) implements Command {}
 
   /** Makes the member write again and again, with commands to itself, until it has ten numbers. */
   record Loop() implements Command {}
@@ -100,7 +105,8 @@ class PersistentMemberTest {
                 spawn ->
                     Behaviors.setup(context -> {
                       starts.incrementAndGet();
-                      return new Log(name, context.getSelf());
+                      return Behaviors.supervise(new Log(name, context.getSelf()))
+                          .onFailure(IllegalStateException.class, BACKOFF);
                     }));
     assertThat(stored()).isEmpty();
     get(log.deliver(new Add(0)));
@@ -125,12 +131,23 @@ class PersistentMemberTest {
   @DisplayName("PA-33: a persistent member that throws loses no other command")
   void exception() {
     add(/* from= */ 1, /* until= */ 5);
-    log.cast(new Fail());
+    log.cast(new Fail(/* isSupervised= */ false));
     add(/* from= */ 5, /* until= */ 10);
 
     mayWrite.complete(null);
 
     assertThat(stored()).isEqualTo(numbersBelow(10));
+  }
+
+  @Test
+  @DisplayName("PA-33: the commands of a persistent member wait during its supervisor's backoff")
+  void backoff() {
+    log.cast(new Fail(/* isSupervised= */ true));
+    add(/* from= */ 1, /* until= */ 10 * STASH_CAPACITY);
+
+    mayWrite.complete(null);
+
+    assertThat(stored()).isEqualTo(numbersBelow(10 * STASH_CAPACITY));
   }
 
   @Test
@@ -203,7 +220,10 @@ class PersistentMemberTest {
       return (numbers, command) ->
           switch (command) {
             case Add add -> Effect().persist(add.number());
-            case Fail _ -> throw new IllegalArgumentException("a bad message");
+            case Fail fail ->
+                throw fail.isSupervised()
+                    ? new IllegalStateException("for the supervisor")
+                    : new IllegalArgumentException("a bad message");
             case Loop loop ->
                 numbers.size() < 10
                     ? Effect().persist(NOTHING).thenRun(() -> self.tell(loop))
