@@ -236,6 +236,11 @@ final class AcceptorActor implements Acceptor.Context {
   }
 
   @Override
+  public Optional<String> objectionToLead(Optional<String> mesh) {
+    return listener.objectionToLead(mesh);
+  }
+
+  @Override
   public void onCaughtUp() {
     quorum.caughtUp();
   }

@@ -43,6 +43,11 @@ public final class DistributedWorldStore implements WorldStore {
      */
     void onBucket(Bucket bucket);
 
+    /** Answers {@link Acceptor.Context#objectionToLead}. */
+    default Optional<String> objectionToLead(Optional<String> mesh) {
+      return Optional.empty();
+    }
+
     void onMeshStopped();
 
     /**

@@ -84,6 +84,15 @@ public final class Acceptor {
     /** Logs a decision of the replication protocol, such as the refusal of a leader. */
     void log(String text);
 
+    /**
+     * Returns why a leader on this node must not begin its first term yet; empty if it may.
+     *
+     * @param mesh the mesh to lead; empty if all stores are empty, so that it would create one
+     */
+    default Optional<String> objectionToLead(Optional<String> mesh) {
+      return Optional.empty();
+    }
+
     /** Called once, when the acceptor has received the state from a leader. */
     void onCaughtUp();
 

@@ -68,6 +68,7 @@ public final class Leader {
   private final CompletableFuture<StoredState> state = new CompletableFuture<>();
   private Optional<Term> term = Optional.empty();
   private Optional<Term> won = Optional.empty();
+  private Optional<String> objection = Optional.empty();
   private long revision;
   private int ticksOutbid;
   private boolean hasMeshStopped;
@@ -167,7 +168,12 @@ public final class Leader {
       return; // a node that is not a member must not count itself as a quorum
     }
     if (meshes().size() == 1 && isSafe(known(), replies())) {
-      reasonForTerm().ifPresent(this::begin);
+      objection =
+          hasTermOfMesh()
+              ? Optional.empty()
+              : context.objectionToLead(
+                  Optional.of(meshes().get(0)).filter(id -> !id.equals(newMesh)));
+      reasonForTerm().filter(reason -> objection.isEmpty()).ifPresent(this::begin);
     }
     if (hasTermOfMesh() && !won.equals(term) && isSafe(Voters.of(term.get()), promises())) {
       win();
@@ -432,7 +438,9 @@ public final class Leader {
    * proceed, or merely lacks a majority.
    */
   public Optional<String> obstacle() {
-    if (!acceptor.hasVoters()) {
+    if (objection.isPresent()) {
+      return objection;
+    } else if (!acceptor.hasVoters()) {
       return Optional.of(awaited())
           .filter(nodes -> !nodes.isEmpty())
           .map(SILENT_MEMBERS::formatted);

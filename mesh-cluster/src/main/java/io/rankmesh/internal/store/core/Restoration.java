@@ -6,6 +6,7 @@ import io.rankmesh.topology.WorldUid;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * Decides which worlds a mesh keeps when it is restored from a backup or a store, and converts
@@ -13,7 +14,18 @@ import java.util.Optional;
  * the ranks there have stopped.
  */
 public final class Restoration {
+  private static final String RESTORED = "restored-";
+
   private Restoration() {}
+
+  /** Returns the id of a restored mesh. All its nodes learn the id, and thus how it has begun. */
+  public static String meshId(UUID random) {
+    return RESTORED + random;
+  }
+
+  public static boolean isRestored(String mesh) {
+    return mesh.startsWith(RESTORED);
+  }
 
   /**
    * Returns why a world is left out when its mesh is restored; empty if the world is restored too.
