@@ -43,7 +43,7 @@ class RestartedControlPlaneIT {
 
   @Test
   @DisplayName(
-      "SY-8: a restarted control plane finds its procs, and one without its store ends them as a new mesh")
+      "SY-8: a restarted control plane finds its procs, and one without its store gives way unless told to replace the mesh")
   void findsItsProcs() {
     assertFindsItsProcs();
   }
@@ -65,7 +65,8 @@ class RestartedControlPlaneIT {
   }
 
   /**
-   * Kills the node, and starts it with its store. Then kills it, and starts it with an empty one.
+   * Kills the node, and starts it with its store. Then does so with an empty one, and the right one
+   * again.
    */
   private void assertFindsItsProcs() {
     Program system = startSystem("store");
@@ -85,6 +86,14 @@ class RestartedControlPlaneIT {
 
     kill(system);
     system = startSystem("empty");
+
+    assertThat(system.awaitExit()).isOne();
+    assertThat(system.stderr().text()).contains(store("empty").toString(), "--replace-mesh");
+    system = startSystem("store");
+    Waiting.until("the same procs as before", () -> procs().equals(procs));
+
+    kill(system);
+    startSystem("empty", "--replace-mesh");
 
     assertThat(host.awaitExit()).isOne();
     assertThat(host.stderr().text()).contains("new or restored mesh");
@@ -171,8 +180,10 @@ class RestartedControlPlaneIT {
         () -> run("world", "create", "w", "--shape=slot=1", "--no-wait").succeeds());
   }
 
-  private Program startSystem(String store) {
-    Stream<String> own = Stream.of("system", "--port=" + port, "--store=" + store(store));
+  private Program startSystem(String store, String... options) {
+    Stream<String> own =
+        Stream.concat(
+            Stream.of("system", "--port=" + port, "--store=" + store(store)), Stream.of(options));
     return start(Stream.concat(own, search.stream()).toArray(String[]::new));
   }
 

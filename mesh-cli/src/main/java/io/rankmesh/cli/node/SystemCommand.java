@@ -69,13 +69,23 @@ public final class SystemCommand extends NodeCommand {
       })
   private Optional<String> store = Optional.empty();
 
+  @Option(
+      names = "--replace-mesh",
+      description =
+          "Tell the hosts of another mesh, which wait for their control plane at this address, to exit"
+              + " with their ranks. Use it once, on each node, if that mesh's stores are gone for good."
+              + " Without it, a node with an empty store exits when such a host calls.")
+  private boolean replacesMesh;
+
   @Mixin private HttpOptions http;
 
   @Override
   public Integer call() {
     Map<String, Object> options = new HashMap<>();
     nodes.ifPresent(number -> options.put("mesh.control-plane-nodes", number));
-
+    if (replacesMesh) {
+      options.put("mesh.store.replace-mesh", true);
+    }
     store.ifPresent(directory -> options.put(STORE, directory));
     return run(
         "system",

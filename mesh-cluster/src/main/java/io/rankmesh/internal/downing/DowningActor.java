@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -57,6 +58,12 @@ public final class DowningActor extends AbstractActorWithTimers {
    */
   private static final Duration CALLS = Duration.ofSeconds(5);
 
+  /**
+   * The interval of the calls to its missing control plane nodes. A node that starts there with the
+   * wrong store should hear of this mesh before it answers any client.
+   */
+  private static final Duration QUICK_CALLS = Duration.ofMillis(500);
+
   private final ActorSystem system = getContext().getSystem();
   private final Config config = system.settings().config();
   private final LoggingAdapter log = Logging.getLogger(system, this);
@@ -68,6 +75,7 @@ public final class DowningActor extends AbstractActorWithTimers {
   private final Set<String> downed = new HashSet<>();
   private final DowningStrategy strategy;
   private final Supplier<CompletableFuture<List<String>>> seeds;
+  private final Supplier<Optional<MeshDowning.Callers>> callers;
   private Set<String> missing = Set.of();
   private Wait waitsFor = Wait.NOTHING;
   private Wait logged = Wait.NOTHING;
@@ -76,7 +84,8 @@ public final class DowningActor extends AbstractActorWithTimers {
 
   private enum Tick {
     CHECK,
-    CALL
+    CALL,
+    QUICK_CALL
   }
 
   /**
@@ -89,8 +98,14 @@ public final class DowningActor extends AbstractActorWithTimers {
   /**
    * @param stableAfter how long a node must be unreachable before it is downed
    * @param seeds looks up the addresses of the control plane nodes
+   * @param callers returns who judges the calls of other nodes; empty unless this is a control
+   *     plane node
    */
-  DowningActor(Duration stableAfter, Supplier<CompletableFuture<List<String>>> seeds) {
+  DowningActor(
+      Duration stableAfter,
+      Supplier<CompletableFuture<List<String>>> seeds,
+      Supplier<Optional<MeshDowning.Callers>> callers) {
+    this.callers = callers;
     this.seeds = seeds;
     this.strategy = new DowningStrategy(self, stableAfter, settings);
   }
@@ -109,6 +124,7 @@ public final class DowningActor extends AbstractActorWithTimers {
     return receiveBuilder()
         .matchEquals(Tick.CHECK, tick -> check())
         .matchEquals(Tick.CALL, tick -> onWaiting())
+        .matchEquals(Tick.QUICK_CALL, tick -> callMissing())
         .match(ClusterEvent.MemberRemoved.class, this::onMemberRemoved)
         .match(ClusterEvent.ClusterDomainEvent.class, event -> checkAfter(BUSY))
         .match(WaitingNode.class, this::onWaitingNode)
@@ -143,6 +159,11 @@ public final class DowningActor extends AbstractActorWithTimers {
     if (verdict.waitsFor() != waitsFor) {
       waitsFor = verdict.waitsFor();
       getTimers().startTimerWithFixedDelay(Tick.CALL, Tick.CALL, CALLS);
+      if (lacksControlPlane()) {
+        getTimers().startTimerWithFixedDelay(Tick.QUICK_CALL, Tick.QUICK_CALL, QUICK_CALLS);
+      } else {
+        getTimers().cancel(Tick.QUICK_CALL);
+      }
       if (waitsFor == Wait.NOTHING) {
         onWaiting(); // log the end of the wait now, so that the next wait is logged as a new one
       }
@@ -217,7 +238,8 @@ public final class DowningActor extends AbstractActorWithTimers {
       logWait(unreachable);
     }
     if (lacksControlPlane() && !hasMeshStopped) {
-      callControlPlane();
+      Consumer<String> call = call();
+      var _ = seeds.get().thenAccept(nodes -> nodes.forEach(call)); // the next call retries
     }
   }
 
@@ -266,31 +288,44 @@ public final class DowningActor extends AbstractActorWithTimers {
     }
   }
 
+  private void callMissing() {
+    if (!hasMeshStopped) {
+      missing.stream().map(ClusterView::address).forEach(call());
+    }
+  }
+
   /**
-   * Sends {@link WaitingNode} to the missing control plane nodes, the seeds and the discovered
-   * nodes. They may have removed this node, or have restarted in another cluster.
+   * Returns a function that sends {@link WaitingNode} to an address, from any thread. The node
+   * there may have removed this one, or have restarted in another cluster.
    */
-  private void callControlPlane() {
+  private Consumer<String> call() {
     ActorRef caller = getSelf();
     String path = caller.path().toStringWithoutAddress();
-    var call = new WaitingNode(cluster.selfAddress().toString());
-    Consumer<String> send = node -> system.actorSelection(node + path).tell(call, caller);
-    missing.stream().map(ClusterView::address).forEach(send);
-    var _ = seeds.get().thenAccept(nodes -> nodes.forEach(send)); // the next call retries
+    Leases.State own = leases.state();
+    var call =
+        new WaitingNode(cluster.selfAddress().toString(), own.mesh(), Optional.of(own.hasRanks()));
+    return node -> system.actorSelection(node + path).tell(call, caller);
   }
 
   /**
    * Handles a node of another cluster that is waiting for its control plane. A control plane node
-   * with the mesh's state tells it to exit. One that has no cluster yet may want to join it, so the
-   * message is published for the {@code SeedJoiner}.
+   * with the mesh's state may tell it to exit. One that has no cluster yet may want to join it, so
+   * the message is published for the {@code SeedJoiner}.
    */
   private void onWaitingNode(WaitingNode node) {
     Set<String> nodes = ClusterView.of(cluster.state()).notDown().keySet();
     if (!nodes.contains(self)) {
       system.eventStream().publish(node);
-    } else if (ClusterView.isControlPlane(cluster.selfMember())
-        && leases.isServing()
-        && nodes.stream().map(ClusterView::address).noneMatch(node.address()::equals)) {
+    }
+    if (nodes.stream().map(ClusterView::address).noneMatch(node.address()::equals)) {
+      callers.get().ifPresent(judge -> onOutsider(node, judge, nodes.contains(self)));
+    }
+  }
+
+  private void onOutsider(WaitingNode node, MeshDowning.Callers judge, boolean isMember) {
+    if (!isMember || !leases.isServing()) {
+      judge.onEarlyCall(node);
+    } else if (judge.dismisses(node, ClusterInternals.hasRemoved(cluster, node.address()))) {
       log.warning(
           "telling {} to exit with its ranks: it was removed, or belongs to an earlier cluster or mesh",
           node.address());

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -69,6 +70,10 @@ public final class LeaseAgent {
   private final LeaseLedger ledger;
   private ClusterView view;
 
+  /** The mesh that each member has last named in a request, if any. */
+  private final Map<String, Optional<String>> meshes = new HashMap<>();
+
+  private Optional<String> mesh = Optional.empty();
   private boolean hasRanks;
   private boolean isExiting;
 
@@ -81,6 +86,7 @@ public final class LeaseAgent {
    * @param extending whether the node asks for the right to extend its lease
    * @param voters of how many nodes it needs a majority, at least
    * @param leaving the nodes that it sees leaving, which are not among those
+   * @param mesh the id of the standalone mesh that it belongs to, if it has learned one
    */
   @JsonTypeName("lease.confirm")
   record Confirm(
@@ -90,7 +96,8 @@ public final class LeaseAgent {
       boolean extending,
       Terms terms,
       Count voters,
-      List<String> leaving)
+      List<String> leaving,
+      Optional<String> mesh)
       implements Command, ProtocolMessage {}
 
   /**
@@ -99,6 +106,7 @@ public final class LeaseAgent {
    *
    * @param renews false if the reply only shows that the sender is reachable
    * @param lostControlPlane the control plane nodes that do not reply to the sender
+   * @param mesh the id of the standalone mesh that the sender belongs to, if it has learned one
    */
   @JsonTypeName("lease.confirmed")
   record Confirmed(
@@ -107,7 +115,8 @@ public final class LeaseAgent {
       LeaseSettings settings,
       Terms terms,
       boolean renews,
-      List<String> lostControlPlane)
+      List<String> lostControlPlane,
+      Optional<String> mesh)
       implements Command, ProtocolMessage {}
 
   /**
@@ -135,6 +144,9 @@ public final class LeaseAgent {
 
   /** Tells the agent that its host has started its first rank, or that its last one has exited. */
   record HasRanks(boolean value) implements Command {}
+
+  /** Tells the agent of a control plane node which standalone mesh its store belongs to. */
+  record StoreOf(String mesh) implements Command {}
 
   private record NextRound() implements Command {}
 
@@ -200,6 +212,7 @@ public final class LeaseAgent {
         .onMessage(NextRound.class, round -> onNextRound())
         .onMessage(ClusterChanged.class, this::onClusterChanged)
         .onMessage(HasRanks.class, this::onHasRanks)
+        .onMessage(StoreOf.class, this::onStoreOf)
         .onMessage(Exiting.class, this::onExiting)
         .onMessage(Confirm.class, this::onConfirm)
         .onMessage(Confirmed.class, this::onConfirmed)
@@ -225,10 +238,16 @@ public final class LeaseAgent {
     return publish();
   }
 
+  private Behavior<Command> onStoreOf(StoreOf store) {
+    mesh = Optional.of(store.mesh);
+    return publish();
+  }
+
   private void see(CurrentClusterState state) {
     view = ClusterView.of(state);
     lease.see(view.nodes(), ledger.exited(), System.nanoTime());
     ledger.see(view.nodes());
+    meshes.keySet().retainAll(view.notDown().keySet());
     margin.see(view.nodes(), view.notDown().keySet(), AwakeClock.nanos());
   }
 
@@ -310,7 +329,8 @@ public final class LeaseAgent {
     Count voters = margin.voters();
     List<String> leaving = margin.leaving();
     for (String node : asked) {
-      Confirm request = new Confirm(self, node, nowNs, extending, margin.terms(), voters, leaving);
+      Confirm request =
+          new Confirm(self, node, nowNs, extending, margin.terms(), voters, leaving, mesh);
       send(system, ClusterView.address(node), request);
     }
     return asked;
@@ -348,7 +368,10 @@ public final class LeaseAgent {
       send(
           system,
           sender,
-          new Confirmed(request, self, settings, margin.terms(), renews(), lostControlPlane));
+          new Confirmed(request, self, settings, margin.terms(), renews(), lostControlPlane, mesh));
+      if (isStandalone && !request.mesh.equals(meshes.put(request.node, request.mesh))) {
+        return publish();
+      }
     }
     return Behaviors.same();
   }
@@ -361,6 +384,9 @@ public final class LeaseAgent {
       margin.heard(reply.sender, reply.terms, AwakeClock.nanos());
       if (ClusterView.isControlPlane(sender)) {
         replies.put(reply.sender, reply);
+        if (reply.renews && !ClusterView.isControlPlane(cluster.selfMember())) {
+          mesh = reply.mesh.or(() -> mesh);
+        }
       }
       if (reply.renews) {
         lease.confirmed(reply.sender, reply.request.askedNs, reply.settings, System.nanoTime());
@@ -436,7 +462,10 @@ public final class LeaseAgent {
             reports,
             ledger.extending(),
             Set.copyOf(releasedNs.keySet()),
-            ledger.exited()));
+            ledger.exited(),
+            mesh,
+            hasRanks,
+            Map.copyOf(meshes)));
     return Behaviors.same();
   }
 }

@@ -15,6 +15,7 @@ import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.host.ClusterNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +38,18 @@ public final class Leases implements Extension, HostLease {
   private final ActorRef<LeaseAgent.Command> agent;
   private final CompletableFuture<Done> held = new CompletableFuture<>();
   private volatile State state =
-      new State(false, Set.of(), System.nanoTime(), 1, List.of(), Set.of(), Set.of(), Set.of());
+      new State(
+          false,
+          Set.of(),
+          System.nanoTime(),
+          1,
+          List.of(),
+          Set.of(),
+          Set.of(),
+          Set.of(),
+          Optional.empty(),
+          false,
+          Map.of());
 
   private volatile Set<ClusterNode> awaited = Set.of();
 
@@ -61,6 +73,8 @@ public final class Leases implements Extension, HostLease {
    * @param extending the hosts that may have the right to extend their lease
    * @param released hosts whose ranks have stopped
    * @param exited the nodes that have stopped for good
+   * @param mesh the id of the standalone mesh that this node belongs to, if it has learned one
+   * @param meshes the same for each member that has asked this node for a lease
    */
   record State(
       boolean isUnlimited,
@@ -70,7 +84,10 @@ public final class Leases implements Extension, HostLease {
       List<Unreachable> reports,
       Set<String> extending,
       Set<String> released,
-      Set<String> exited) {}
+      Set<String> exited,
+      Optional<String> mesh,
+      boolean hasRanks,
+      Map<String, Optional<String>> meshes) {}
 
   private Leases(ActorSystem<?> system) {
     this.system = system;
@@ -228,6 +245,23 @@ public final class Leases implements Extension, HostLease {
   public void serveAfter(CompletionStage<?> caughtUp) {
     isServing = false;
     caughtUp.thenRun(() -> isServing = true);
+  }
+
+  /** Notes which standalone mesh the store of this control plane node belongs to. */
+  public void setMesh(String mesh) {
+    if (!state.mesh.equals(Optional.of(mesh))) {
+      agent.tell(new LeaseAgent.StoreOf(mesh));
+    }
+  }
+
+  /** Returns the id of the mesh that a member has named in its last request for a lease. */
+  public Optional<String> meshOf(ClusterNode member) {
+    return state.meshes.getOrDefault(ClusterView.name(member), Optional.empty());
+  }
+
+  /** Returns whether a member of a standalone mesh has asked this node for a lease. */
+  public boolean hasHeardFrom(ClusterNode member) {
+    return state.meshes.containsKey(ClusterView.name(member));
   }
 
   boolean isServing() {

@@ -9,6 +9,7 @@ import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.settings.Settings;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import scala.Option;
@@ -30,6 +31,23 @@ public final class MeshDowning extends DowningProvider {
   private final Duration stableAfter;
   private final Duration margin;
   private volatile Supplier<CompletableFuture<List<String>>> seeds;
+
+  private volatile Optional<Callers> callers = Optional.empty();
+
+  /**
+   * Hears of the nodes that wait for a control plane outside this node's cluster. Must not block.
+   */
+  public interface Callers {
+    /** Called while this node does not serve a mesh yet. */
+    void onEarlyCall(WaitingNode caller);
+
+    /**
+     * Returns whether the caller must exit with its ranks.
+     *
+     * @param wasRemoved whether this cluster remembers that it has removed the caller
+     */
+    boolean dismisses(WaitingNode caller, boolean wasRemoved);
+  }
 
   /**
    * Creates the provider from the system's configuration; called by Akka.
@@ -55,6 +73,11 @@ public final class MeshDowning extends DowningProvider {
     seeds = lookup;
   }
 
+  /** Sets who judges callers, on a control plane node. */
+  public void judgeWith(Callers judge) {
+    callers = Optional.of(judge);
+  }
+
   /** Returns how long a new control plane waits after the node of the old one was removed. */
   @Override
   public FiniteDuration downRemovalMargin() {
@@ -64,7 +87,9 @@ public final class MeshDowning extends DowningProvider {
   @Override
   public Option<Props> downingActorProps() {
     Props props =
-        Props.create(DowningActor.class, () -> new DowningActor(stableAfter, () -> seeds.get()));
+        Props.create(
+            DowningActor.class,
+            () -> new DowningActor(stableAfter, () -> seeds.get(), () -> callers));
     return Some.apply(props.withDeploy(Deploy.local()).withMailbox(MeshProps.MAILBOX));
   }
 }

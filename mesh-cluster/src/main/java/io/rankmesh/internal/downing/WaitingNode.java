@@ -3,6 +3,7 @@ package io.rankmesh.internal.downing;
 import akka.remote.PriorityMessage;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.protocol.ProtocolMessage;
+import java.util.Optional;
 
 /**
  * Reports that a node is waiting for a control plane in a cluster of its own. Sent periodically to
@@ -13,6 +14,9 @@ import io.rankmesh.protocol.ProtocolMessage;
  * stream, which is not compressed. A node can't decompress the messages of one that it has removed.
  *
  * @param address the waiting node, {@code akka://mesh@127.0.0.1:41234}
+ * @param mesh the id of the mesh that it belongs to; empty if it has not learned one
+ * @param hasRanks whether it runs ranks; empty if its version does not tell
  */
 @JsonTypeName("waiting-node")
-public record WaitingNode(String address) implements ProtocolMessage, PriorityMessage {}
+public record WaitingNode(String address, Optional<String> mesh, Optional<Boolean> hasRanks)
+    implements ProtocolMessage, PriorityMessage {}

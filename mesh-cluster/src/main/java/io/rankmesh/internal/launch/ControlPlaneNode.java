@@ -37,6 +37,7 @@ import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.system.SystemActor;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -67,6 +68,7 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
   private static final Duration SUCCESSOR_CHECK = Duration.ofMillis(100);
 
   private final ActorSystem<?> system;
+  private final Optional<StoreGuard> guard;
   private final WorldCode code;
   private final DistributedWorldStore store;
   private final ControlPlaneQuorum quorum;
@@ -85,6 +87,7 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
     this.quorum = new ControlPlaneQuorum(system, settings.warningInterval());
     Leases.get(system).serveAfter(quorum.whenCaughtUp());
     this.code = new WorldCode(codeAgent);
+    this.guard = StoreGuard.ofStandalone(system, settings, this::onRefused);
     this.store = new DistributedWorldStore(system, settings, quorum, this);
   }
 
@@ -194,8 +197,15 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
 
   @Override
   public void onBucket(Bucket bucket) {
-
+    guard.ifPresent(it -> it.onBucket(bucket));
     code.onBucket(bucket);
+  }
+
+  @Override
+  public Optional<String> objectionToLead(Optional<String> mesh) {
+    return guard
+        .filter(it -> !quorum.whenCaughtUp().toCompletableFuture().isDone())
+        .flatMap(it -> it.objectionToLead(mesh));
   }
 
   @Override

@@ -68,7 +68,15 @@ class LeaseAgentTest {
     state();
     long askedNs = System.nanoTime();
 
-    agent.tell(new Confirmed(confirm(self, self, askedNs), self, SETTINGS, TERMS, true, List.of()));
+    agent.tell(
+        new Confirmed(
+            confirm(self, self, askedNs),
+            self,
+            SETTINGS,
+            TERMS,
+            true,
+            List.of(),
+            Optional.empty()));
 
     assertThat(state().expiryNs()).isEqualTo(askedNs + SETTINGS.duration().toNanos());
   }
@@ -81,9 +89,23 @@ class LeaseAgentTest {
     long askedNs = System.nanoTime();
 
     agent.tell(
-        new Confirmed(confirm(predecessor, self, askedNs), self, SETTINGS, TERMS, true, List.of()));
+        new Confirmed(
+            confirm(predecessor, self, askedNs),
+            self,
+            SETTINGS,
+            TERMS,
+            true,
+            List.of(),
+            Optional.empty()));
     agent.tell(
-        new Confirmed(confirm(self, self, askedNs), self, SETTINGS, TERMS, false, List.of()));
+        new Confirmed(
+            confirm(self, self, askedNs),
+            self,
+            SETTINGS,
+            TERMS,
+            false,
+            List.of(),
+            Optional.empty()));
 
     assertThat(state().expiryNs() - System.nanoTime()).isNotPositive();
   }
@@ -126,7 +148,9 @@ class LeaseAgentTest {
     LeaseSettings shorter = new LeaseSettings(Duration.ofMinutes(30), SETTINGS.outage(), 1);
     long askedNs = System.nanoTime();
 
-    agent.tell(new Confirmed(confirm(self, self, askedNs), self, shorter, TERMS, true, List.of()));
+    agent.tell(
+        new Confirmed(
+            confirm(self, self, askedNs), self, shorter, TERMS, true, List.of(), Optional.empty()));
 
     assertThat(state().expiryNs()).isEqualTo(askedNs + shorter.duration().toNanos());
   }
@@ -191,7 +215,8 @@ class LeaseAgentTest {
   }
 
   private static Confirm confirm(String node, String recipient, long askedNs) {
-    return new Confirm(node, recipient, askedNs, true, TERMS, Count.NONE, List.of());
+    return new Confirm(
+        node, recipient, askedNs, true, TERMS, Count.NONE, List.of(), Optional.empty());
   }
 
   /** Sends a request in the name of the node's own agent, and returns the effect of the reply. */

@@ -41,6 +41,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
@@ -115,7 +116,15 @@ class LostHostsTest {
     awaitVoters(control);
     send(
         control,
-        new Confirm(name(crashed), name(control), 0, true, NO_TERMS, new Count(2, 2), List.of()));
+        new Confirm(
+            name(crashed),
+            name(control),
+            0,
+            true,
+            NO_TERMS,
+            new Count(2, 2),
+            List.of(),
+            Optional.empty()));
     until(replies, Confirmed.class::isInstance);
     TestProbe<MembershipEvent> events = subscribe(control);
     long startNs = System.nanoTime();
@@ -239,7 +248,8 @@ class LostHostsTest {
     TestProbe<Command> replies = replaceAgent(host);
     Leases leases = Leases.get(control);
     Confirm request =
-        new Confirm(name(host), name(control), 0, true, NO_TERMS, Count.NONE, List.of());
+        new Confirm(
+            name(host), name(control), 0, true, NO_TERMS, Count.NONE, List.of(), Optional.empty());
     Waiting.until("the join", () -> leases.state().nodes().size() == 2);
     send(control, request);
     until(replies, Confirmed.class::isInstance);
@@ -249,7 +259,15 @@ class LostHostsTest {
     send(control, request);
     send(
         control,
-        new Confirm(name(host), "a predecessor", 0, true, NO_TERMS, Count.NONE, List.of()));
+        new Confirm(
+            name(host),
+            "a predecessor",
+            0,
+            true,
+            NO_TERMS,
+            Count.NONE,
+            List.of(),
+            Optional.empty()));
 
     assertThat(until(replies, LeaseAgent.Exited.class::isInstance))
         .noneMatch(Confirmed.class::isInstance);
