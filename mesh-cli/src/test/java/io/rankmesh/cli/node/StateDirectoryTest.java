@@ -1,6 +1,7 @@
 package io.rankmesh.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
@@ -9,9 +10,11 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.cli.options.NodeOptions;
 import io.rankmesh.internal.launch.NodeConfig;
 import io.rankmesh.internal.os.Platform;
+import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +47,51 @@ class StateDirectoryTest {
 
     assertThat(new SystemCommand().complete(defaults).getString("mesh.store.directory"))
         .endsWith("/rankmesh/127.0.0.1_25520_" + Platform.MACHINE);
+  }
+
+  @Test
+  void refusesToStartEmptyBesideTheStoreOfARenamedMachine() throws IOException {
+    Path old = store("127.0.0.1_7_" + Platform.MACHINE.replaceFirst(".*-", "former-name-"));
+    Map<String, String> environment = Map.of("XDG_STATE_HOME", user.toString());
+
+    assertThatThrownBy(() -> StateDirectory.of(environment, "127.0.0.1", 7))
+        .hasMessageContainingAll(old.toString(), "--store");
+
+    Path own = store("127.0.0.1_7_" + Platform.MACHINE);
+    assertThat(StateDirectory.of(environment, "127.0.0.1", 7)).isEqualTo(own);
+  }
+
+  @Test
+  void ignoresTheStoresOfOtherMachinesInASharedHome() throws IOException {
+    store("127.0.0.1_7_other-0000000b");
+    store("127.0.0.1_77_own-0000000a");
+    store("10.0.0.2_7");
+    Path clone = store("127.0.0.1_7_clone-0000000a");
+
+    try (var _ = PrivateDirectory.lock(clone).orElseThrow()) {
+      for (String own : List.of("127.0.0.1_7_own-0000000a", "10.0.0.1_7")) {
+        assertThatNoException()
+            .isThrownBy(() ->
+                StateDirectory.refuseIfRenamed(
+                    clone.resolveSibling(own), /* port= */ 7, /* isUnshared= */ false));
+      }
+    }
+  }
+
+  @Test
+  void refusesToStartEmptyBesideTheStoreOfAnotherAddressInAContainersVolume() throws IOException {
+    Path old = store("172.30.0.2_7");
+    Path own = old.resolveSibling("172.30.0.9_7");
+
+    assertThatThrownBy(
+            () -> StateDirectory.refuseIfRenamed(own, /* port= */ 7, /* isUnshared= */ true))
+        .hasMessageContaining(old.toString());
+  }
+
+  private Path store(String name) throws IOException {
+    Path directory = Files.createDirectories(user.resolve("rankmesh").resolve(name));
+    Files.createFile(directory.resolve("complete"));
+    return directory;
   }
 
   @Test
