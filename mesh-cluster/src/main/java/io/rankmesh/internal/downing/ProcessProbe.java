@@ -33,6 +33,7 @@ public final class ProcessProbe {
   private final boolean isMovable;
   private CompletableFuture<Node> node;
   private final Connection connection = new Connection();
+  private boolean dropsConnections;
 
   /** How the node's machine has responded. */
   public enum Result {
@@ -137,6 +138,19 @@ public final class ProcessProbe {
     }
   }
 
+  /**
+   * Returns whether {@link #ask} has found that the port closes its connections at once, as a proxy
+   * does when nothing runs behind it.
+   */
+  public boolean dropsConnections() {
+    return dropsConnections;
+  }
+
+  /** Closes the connection. */
+  public void close() {
+    connection.run();
+  }
+
   private void resolveAgain() {
     if (isMovable && node.isDone()) {
       node = resolver.get();
@@ -158,10 +172,13 @@ public final class ProcessProbe {
       }
       return false;
     }
+    boolean isRecent = System.nanoTime() - connection.since <= CONNECT_NS;
     if (isClosed(connection.channel)) {
+      dropsConnections = isRecent;
       connection.run();
       return false;
     }
+    dropsConnections &= isRecent;
     return true;
   }
 

@@ -40,6 +40,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -68,6 +69,7 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
   private static final Duration SUCCESSOR_CHECK = Duration.ofMillis(100);
 
   private final ActorSystem<?> system;
+  private final Future<?> seedsCleared;
   private final Optional<StoreGuard> guard;
   private final WorldCode code;
   private final DistributedWorldStore store;
@@ -81,8 +83,15 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
 
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
 
-  ControlPlaneNode(ActorSystem<?> system, ActorRef<CodeAgent.Command> codeAgent) {
+  /**
+   * Starts the node's store.
+   *
+   * @param seedsCleared completes when no seed node keeps this cluster from creating a mesh
+   */
+  ControlPlaneNode(
+      ActorSystem<?> system, ActorRef<CodeAgent.Command> codeAgent, Future<?> seedsCleared) {
     this.system = system;
+    this.seedsCleared = seedsCleared;
     StoreSettings settings = StoreSettings.from(system.settings().config());
     this.quorum = new ControlPlaneQuorum(system, settings.warningInterval());
     Leases.get(system).serveAfter(quorum.whenCaughtUp());
@@ -203,6 +212,9 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
 
   @Override
   public Optional<String> objectionToLead(Optional<String> mesh) {
+    if (mesh.isEmpty() && !seedsCleared.isDone()) {
+      return Optional.of("creating no mesh while a seed node runs outside this cluster");
+    }
     return guard
         .filter(it -> !quorum.whenCaughtUp().toCompletableFuture().isDone())
         .flatMap(it -> it.objectionToLead(mesh));

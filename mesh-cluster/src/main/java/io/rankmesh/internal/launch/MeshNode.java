@@ -18,10 +18,13 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.MeshSetup;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.agent.HostAgent;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodeSettings;
 import io.rankmesh.internal.concurrent.Lifetime;
+import io.rankmesh.internal.discovery.SeedGuard;
 import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.host.FailureDetection;
@@ -52,6 +55,7 @@ import io.rankmesh.service.ServiceSpec;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.WorldId;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +69,7 @@ public final class MeshNode implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(MeshNode.class);
 
   private static final Id ID = new Id();
+  private static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
 
   private final ActorSystem<?> system;
   private final ActorTypes actorTypes;
@@ -73,6 +78,7 @@ public final class MeshNode implements Extension {
   private final ActorRef<SystemMessage> controlPlane;
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
   private final CompletableFuture<Done> admitted = new CompletableFuture<>();
+  private final CompletableFuture<Done> seedsCleared;
   private final Optional<ActorRef<HostMessage>> host;
   private final CompletableFuture<Done> hostStopped = new CompletableFuture<>();
   private final PreparedLeave leave;
@@ -85,6 +91,8 @@ public final class MeshNode implements Extension {
   private MeshNode(ActorSystem<?> system) {
     UnsupportedSettings.check(system.settings().config());
     this.system = system;
+    // Start the guard first, because Akka's timeout for the seed nodes is already running.
+    this.seedsCleared = SeedGuard.start(system, () -> ping(system));
     this.actorTypes = actorTypes(system);
     this.self = Cluster.get(system).selfMember();
     requireCanonical(self.address().getHost().orElseThrow());
@@ -95,7 +103,7 @@ public final class MeshNode implements Extension {
         startCodeAgent(system, stored.orElse(cached), NodeActors.CODE_AGENT);
     this.controlPlaneNode =
         self.hasRole(MeshRoles.SYSTEM)
-            ? Optional.of(new ControlPlaneNode(system, codeAgent))
+            ? Optional.of(new ControlPlaneNode(system, codeAgent, seedsCleared))
             : Optional.empty();
     controlPlaneNode.ifPresent(node -> node.whenTerminated().thenAccept(terminated::complete));
     store.ifPresent(
@@ -238,6 +246,13 @@ public final class MeshNode implements Extension {
     return Behaviors.same();
   }
 
+  private static CompletableFuture<SystemSnapshot> ping(ActorSystem<?> system) {
+    return NodeActors.receptionist(system, system.address().toString())
+        .ask(
+            replyTo -> new SystemMessage.Snapshot(SnapshotFilter.world(WorldId.SYSTEM), replyTo),
+            PING_TIMEOUT);
+  }
+
   /** Returns the control plane, on whichever node it runs. Messages wait until it is found. */
   public ActorRef<SystemMessage> controlPlane() {
     return controlPlane;
@@ -266,7 +281,7 @@ public final class MeshNode implements Extension {
    * plane.
    */
   public CompletableFuture<Done> whenUp() {
-    return admitted.thenCompose(member -> whenCaughtUp());
+    return admitted.thenCompose(member -> seedsCleared).thenCompose(cleared -> whenCaughtUp());
   }
 
   /** Returns the address of this node, {@code akka://mesh@127.0.0.1:25520}. */
@@ -289,6 +304,7 @@ public final class MeshNode implements Extension {
     hasBeenReady =
         hasBeenReady
             || (isDone(admitted)
+                && isDone(seedsCleared)
                 && isDone(whenCaughtUp())
                 && services.values().stream().allMatch(MeshNode::isDone));
     return hasBeenReady

@@ -61,6 +61,30 @@ class ProcessProbeTest {
     }
   }
 
+  @Test
+  void recognisesAProxyWithNothingBehindIt() throws IOException {
+    try (ServerSocket proxy = listener()) {
+      ProcessProbe probe = probe(proxy);
+      proxy.setSoTimeout(1);
+
+      Waiting.until(
+          "a dropped connection",
+          () -> {
+            probe.ask();
+            dropNext(proxy);
+            return probe.dropsConnections();
+          });
+    }
+  }
+
+  private static void dropNext(ServerSocket proxy) {
+    try {
+      proxy.accept().close();
+    } catch (IOException none) {
+      // The probe has not connected yet.
+    }
+  }
+
   private static boolean isAcceptedAgain(ServerSocket process, ProcessProbe probe) {
     assertThat(probe.ask()).isNotEqualTo(Result.REFUSED);
     try {
