@@ -241,6 +241,11 @@ final class AcceptorActor implements Acceptor.Context {
   }
 
   @Override
+  public void onUnopposed(Optional<String> mesh) {
+    listener.onUnopposed(mesh);
+  }
+
+  @Override
   public void onCaughtUp() {
     quorum.caughtUp();
   }

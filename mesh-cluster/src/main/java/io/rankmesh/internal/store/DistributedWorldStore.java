@@ -48,6 +48,9 @@ public final class DistributedWorldStore implements WorldStore {
       return Optional.empty();
     }
 
+    /** Receives {@link Acceptor.Context#onUnopposed}. */
+    default void onUnopposed(Optional<String> mesh) {}
+
     void onMeshStopped();
 
     /**

@@ -93,6 +93,14 @@ public final class Acceptor {
       return Optional.empty();
     }
 
+    /**
+     * Called repeatedly until this node has caught up, while no other node can bring it another
+     * mesh. Each node gets this call, whereas only the leader is asked for an objection.
+     *
+     * @param mesh that of this node's store; empty if the stores of all nodes are empty
+     */
+    default void onUnopposed(Optional<String> mesh) {}
+
     /** Called once, when the acceptor has received the state from a leader. */
     void onCaughtUp();
 
@@ -318,8 +326,18 @@ public final class Acceptor {
     Optional<String> refusal =
         mayBeRefused() ? Refusals.of(status(List.of()), replies()) : Optional.empty();
     isRefused = refusal.isPresent();
+    if (mayBeRefused() && !isRefused && isUnopposed()) {
+      context.onUnopposed(buckets.mesh());
+    }
     refusal.ifPresentOrElse(
         context::onRefused, () -> leader.ifPresent(own -> own.onStatus(status)));
+  }
+
+  private boolean isUnopposed() {
+    // An empty store must hear from all nodes, because the last one may have the mesh.
+    return replies.size() >= (buckets.mesh().isPresent() ? members.size() : size)
+        && replies.values().stream()
+            .allMatch(reply -> reply.mesh().isEmpty() || reply.mesh().equals(buckets.mesh()));
   }
 
   private boolean mayBeRefused() {
