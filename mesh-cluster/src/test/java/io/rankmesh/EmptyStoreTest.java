@@ -1,23 +1,33 @@
 package io.rankmesh;
 
+import static akka.actor.ActorRef.noSender;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.internal.downing.Leases;
+import io.rankmesh.internal.downing.WaitingNode;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A host has lost its only control plane node, whose successor has an empty store. */
 @Tag("faults")
 class EmptyStoreTest {
+  private static final String DOWNING = "/system/cluster/core/daemon/downingProvider";
+
   private final Nodes nodes = new Nodes();
   private final int port = ReservedPorts.next();
   private final ActorSystem<Void> host = nodes.node(MeshRoles.HOST);
@@ -56,6 +66,24 @@ class EmptyStoreTest {
     get(up);
 
     assertHasGivenWay(empty);
+  }
+
+  @Test
+  void threeEmptyStoresLeaveNoClusterThatTheRightStoresCouldJoin(@TempDir Path stores) {
+    List<ActorSystem<Void>> voters = Stream.generate(() -> nodes.voter(stores)).limit(3).toList();
+    var call = new WaitingNode(Nodes.address(host), Optional.of("old"), Optional.of(true));
+    voters.forEach(voter -> Nodes.joinTo(Nodes.address(voters.getFirst()), voter));
+
+    Waiting.until(
+        "the exit of all nodes",
+        () -> {
+          voters.forEach(
+              voter -> Adapter.toClassic(voter).actorSelection(DOWNING).tell(call, noSender()));
+          return voters.stream()
+              .allMatch(voter -> CoordinatedShutdown.get(voter).getShutdownReason().isPresent());
+        });
+
+    voters.forEach(this::assertHasGivenWay);
   }
 
   private void assertHasGivenWay(ActorSystem<Void> node) {

@@ -221,6 +221,11 @@ final class ControlPlaneNode implements DistributedWorldStore.Listener {
   }
 
   @Override
+  public void onUnopposed(Optional<String> mesh) {
+    guard.ifPresent(it -> it.giveWayToRivals(mesh));
+  }
+
+  @Override
   public void onMeshStopped() {
     system.eventStream().tell(new EventStream.Publish<>(new MeshStopped()));
     if (!isStoppingMesh.get()) {

@@ -102,38 +102,52 @@ final class StoreGuard implements MeshDowning.Callers {
   }
 
   /**
-   * Returns why this node must not lead a mesh yet. It may have joined the cluster of another
-   * mesh's hosts, which would stop their ranks at its first command.
+   * Exits if the hosts of another mesh are calling, or if this node has joined their cluster, where
+   * they would stop their ranks at its first command. Every node does so, because a cluster that
+   * some of them keep alive would attract the nodes that restart with the right stores.
    *
-   * @param mesh empty if the node would create one
+   * @param mesh that of this cluster's stores; empty if they have none
    */
-  Optional<String> objectionToLead(Optional<String> mesh) {
+  void giveWayToRivals(Optional<String> mesh) {
     if (others.replacesOthers(mesh)) {
-      return Optional.empty();
+      return;
     }
     List<String> members =
         ClusterState.members(cluster.state()).map(it -> it.address().toString()).toList();
     others
         .earlyRival(mesh, members, AwakeClock.nanos())
-        .ifPresent(it -> giveWay(it.address(), it.mesh()));
-    List<ClusterNode> hosts =
-        ClusterState.up(cluster.state(), MeshRoles.HOST)
-            .filter(host -> host.isOlderThan(cluster.selfMember()))
-            .filter(host -> !cluster.state().getUnreachable().contains(host))
-            .map(ClusterState::node)
-            .toList();
-    hosts.stream()
+        .ifPresent(caller -> giveWay(caller.address(), caller.mesh()));
+    olderHosts().stream()
         .filter(host -> leases.meshOf(host).isPresent() && !leases.meshOf(host).equals(mesh))
         .forEach(host -> giveWay(host.address(), leases.meshOf(host)));
+  }
+
+  /**
+   * Returns why this node must not lead a mesh yet.
+   *
+   * @param mesh empty if the node would create one
+   */
+  Optional<String> objectionToLead(Optional<String> mesh) {
+    // Read this first, so that no host can name another mesh unnoticed in between.
+    List<ClusterNode> hosts = olderHosts();
+    boolean isKnown = hosts.stream().map(leases::meshOf).anyMatch(Optional::isPresent);
+    Optional<ClusterNode> unheard = hosts.stream().filter(it -> !leases.hasHeardFrom(it)).findAny();
+    giveWayToRivals(mesh);
     if (hasGivenWay.get()) {
       return Optional.of("giving way to another mesh");
-    } else if (hosts.stream().map(leases::meshOf).anyMatch(Optional::isPresent)) {
-      return Optional.empty(); // this is the cluster of that mesh
     }
-    return hosts.stream()
-        .filter(host -> !leases.hasHeardFrom(host))
-        .findFirst()
+    return unheard
+        .filter(host -> !isKnown && !others.replacesOthers(mesh))
         .map(host -> "waiting for %s to say which mesh it belongs to".formatted(host.address()));
+  }
+
+  /** Returns the reachable hosts that were up before this node, and so may have a mesh. */
+  private List<ClusterNode> olderHosts() {
+    return ClusterState.up(cluster.state(), MeshRoles.HOST)
+        .filter(host -> host.isOlderThan(cluster.selfMember()))
+        .filter(host -> !cluster.state().getUnreachable().contains(host))
+        .map(ClusterState::node)
+        .toList();
   }
 
   private void giveWay(String node, Optional<String> mesh) {
