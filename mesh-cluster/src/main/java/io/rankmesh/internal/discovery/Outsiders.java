@@ -83,7 +83,8 @@ final class Outsiders {
   /** Returns why this node waits, with the remedy; empty while a wait is still normal. */
   Optional<String> reason(Map<String, Seed> others, boolean isMember, long nowNs) {
     List<String> outside = seeds.stream().filter(it -> others.get(it) == Seed.OUTSIDE).toList();
-    if (outside.isEmpty() || nowNs - startNs < timeout.toNanos()) {
+    boolean waitsForAkka = !isMember && !seeds.getFirst().equals(self); // and Akka logs that
+    if (outside.isEmpty() || waitsForAkka || nowNs - startNs < timeout.toNanos()) {
       return Optional.empty();
     }
     String wait =

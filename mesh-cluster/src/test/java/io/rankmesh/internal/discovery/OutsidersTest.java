@@ -59,6 +59,7 @@ class OutsidersTest {
         .contains("starts no rank", "[b]", "akka.cluster.seed-nodes");
     assertThat(first.reason(others, /* isMember= */ false, second(5)).orElseThrow())
         .contains("waiting to join", "[b]", "akka.cluster.seed-nodes");
+    assertThat(node("c").reason(others, /* isMember= */ false, second(5))).isEmpty();
   }
 
   private static Outsiders node(String self) {
