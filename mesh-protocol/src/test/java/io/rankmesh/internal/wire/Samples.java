@@ -57,6 +57,7 @@ public final class Samples {
           Map.entry(
               String.class, List.of("some text", "", "\u00fc \"quoted\"\n\u0000\ud83d\ude00")),
           Map.entry(boolean.class, List.of(true, false)),
+          Map.entry(Boolean.class, List.of(true, false)),
           Map.entry(int.class, List.of(0, 42, Integer.MAX_VALUE)),
           Map.entry(Integer.class, List.of(0, 42, Integer.MAX_VALUE)),
           Map.entry(long.class, List.of(0L, 42L, Long.MAX_VALUE)),
