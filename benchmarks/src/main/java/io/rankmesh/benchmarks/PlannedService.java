@@ -120,6 +120,7 @@ final class PlannedService {
             /* rankBytes= */ 1,
             /* returnTimeout= */ Duration.ZERO,
             /* localShards= */ Set.of(),
+            /* deletable= */ Optional.empty(),
             PlanId.NONE,
             /* isReady= */ !ranks.isEmpty(),
             new Loads(ranks, Set.of(), Set.of(), !ranks.isEmpty()),

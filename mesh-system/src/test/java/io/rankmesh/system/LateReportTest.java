@@ -46,6 +46,7 @@ class LateReportTest {
           /* rankBytes= */ 0,
           /* returnTimeout= */ Duration.ZERO,
           /* localShards= */ Set.of(),
+          /* deletable= */ Optional.empty(),
           PlanId.NONE,
           /* isReady= */ false,
           ServiceReport.Loads.NONE,

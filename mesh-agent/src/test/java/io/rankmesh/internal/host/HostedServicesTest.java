@@ -36,6 +36,7 @@ import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -135,7 +136,8 @@ class HostedServicesTest {
   void aPlanWithoutTheServiceCancelsItsMoves() {
     prepare(0);
 
-    host.agent.tell(new HostMessage.ServicePlan(EPOCH, 0, Map.of(), Map.of(), Set.of()));
+    host.agent.tell(
+        new HostMessage.ServicePlan(EPOCH, 0, Map.of(), Map.of(), Optional.empty(), Set.of()));
 
     awaitSteps(0, "load", "close");
   }
@@ -215,7 +217,8 @@ class HostedServicesTest {
     prepare(0);
 
     host.agent.tell(
-        new HostMessage.ServicePlan(new Epoch(EPOCH.value() - 1), 0, Map.of(), Map.of(), Set.of()));
+        new HostMessage.ServicePlan(
+            new Epoch(EPOCH.value() - 1), 0, Map.of(), Map.of(), Optional.empty(), Set.of()));
 
     assertThat(report().prepared()).containsExactly(0);
   }
@@ -503,7 +506,8 @@ class HostedServicesTest {
     plan();
     next(reports, report -> report.prepared().isEmpty());
     assertThat(ready).isNotDone();
-    host.agent.tell(new HostMessage.ServicePlan(EPOCH, 0, Map.of(), Map.of(), Set.of(SERVE)));
+    host.agent.tell(
+        new HostMessage.ServicePlan(EPOCH, 0, Map.of(), Map.of(), Optional.empty(), Set.of(SERVE)));
     next(reports, ServiceReport::isReady);
     assertThat(ready).isDone();
     host.spawn(SERVICE, SERVE, 0);
@@ -563,9 +567,37 @@ class HostedServicesTest {
     TestProbe<HostMessage.Announcement> reports = subscribe();
 
     for (long number : List.of(1L, 2L)) {
-      host.agent.tell(new HostMessage.ServicePlan(EPOCH, number, Map.of(), Map.of(), Set.of()));
+      host.agent.tell(
+          new HostMessage.ServicePlan(
+              EPOCH, number, Map.of(), Map.of(), Optional.empty(), Set.of()));
       next(reports, report -> report.plan().equals(new ServiceReport.PlanId(EPOCH, number)));
     }
+  }
+
+  @Test
+  @DisplayName("SA-45: a plan deletes a shard only until its time on the host's clock is up")
+  void aPlanThatHasExpiredDeletesNothing() {
+    files.addAll(Set.of(0, 1, MARKER));
+    awaitEarlierWork();
+    awaitReport(report -> report.deletable().orElseThrow().shards().equals(Set.of(0, 1)));
+    long followedAtNanos = report().deletable().orElseThrow().followedAtNanos();
+
+    planToDeleteBefore(/* shard= */ 0, followedAtNanos);
+    planToDeleteBefore(/* shard= */ 1, followedAtNanos + LONG.toNanos());
+
+    awaitSteps(1, "delete");
+    assertThat(steps(0)).isEmpty();
+  }
+
+  private void planToDeleteBefore(int shard, long expiryNanos) {
+    host.agent.tell(
+        new HostMessage.ServicePlan(
+            EPOCH,
+            /* number= */ 0,
+            /* arriving= */ Map.of(),
+            Map.of(SERVE, Set.of(shard)),
+            Optional.of(Map.of(SERVE, expiryNanos)),
+            /* ready= */ Set.of()));
   }
 
   @Test
@@ -635,13 +667,23 @@ class HostedServicesTest {
   private void plan(int... arriving) {
     host.agent.tell(
         new HostMessage.ServicePlan(
-            EPOCH, 0, Map.of(SERVE, RankSet.of(IntStream.of(arriving))), Map.of(), Set.of()));
+            EPOCH,
+            0,
+            Map.of(SERVE, RankSet.of(IntStream.of(arriving))),
+            Map.of(),
+            Optional.empty(),
+            Set.of()));
   }
 
   private void planToDelete(int shard, RankSet arriving) {
     host.agent.tell(
         new HostMessage.ServicePlan(
-            EPOCH, 0, Map.of(SERVE, arriving), Map.of(SERVE, Set.of(shard)), Set.of()));
+            EPOCH,
+            0,
+            Map.of(SERVE, arriving),
+            Map.of(SERVE, Set.of(shard)),
+            Optional.empty(),
+            Set.of()));
   }
 
   private void prepare(int... ranks) {

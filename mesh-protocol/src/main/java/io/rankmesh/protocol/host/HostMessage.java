@@ -94,6 +94,8 @@ public sealed interface HostMessage extends ProtocolMessage {
    * @param arriving the ranks that are about to start on the host. It prepares these, and discards
    *     any other unused value.
    * @param obsolete the shards whose files the host should delete
+   * @param deleteBeforeNanos until when the host may begin the deletions of each service, by its
+   *     own {@link System#nanoTime}; empty from a control plane whose version sets no limit
    * @param ready the services that no longer keep the host from becoming ready
    * @hidden
    */
@@ -104,8 +106,20 @@ public sealed interface HostMessage extends ProtocolMessage {
       long number,
       Map<WorldId, RankSet> arriving,
       Map<WorldId, Set<Integer>> obsolete,
+      Optional<Map<WorldId, Long>> deleteBeforeNanos,
       Set<WorldId> ready)
-      implements HostMessage, OfEpoch {}
+      implements HostMessage, OfEpoch {
+
+    /**
+     * Returns whether this plan is still fresh enough for a deletion to begin. It may have waited
+     * for the store, in the network, or for the end of a pause of the host.
+     */
+    public boolean allowsDeletion(WorldId service, long nowNanos) {
+      return deleteBeforeNanos
+          .map(limits -> nowNanos - limits.getOrDefault(service, nowNanos) < 0)
+          .orElse(true);
+    }
+  }
 
   /**
    * Notifies a host that the control plane does not use it, for example because another host has

@@ -98,12 +98,7 @@ public final class EffectRunner {
           this.<FindPortReply>ask(
               find, reply -> new HostMessage.FindPort(epoch, find.world(), reply));
       case Effect.PlanServices plan ->
-          setup
-              .transport()
-              .send(
-                  host(plan.host()),
-                  new HostMessage.ServicePlan(
-                      epoch, plan.number(), plan.arriving(), plan.obsolete(), plan.ready()));
+          setup.transport().send(host(plan.host()), plan.toMessage(epoch));
       case Effect.RefuseHost refuse -> {
         context.getLog().error("{}", refuse.refusal());
         host(refuse.host()).tell(new HostMessage.Refused(epoch, refuse.refusal()));

@@ -61,6 +61,9 @@ public final class HostedServices {
   private final Map<WorldId, Service> services = new HashMap<>();
   private PlanId followed = PlanId.NONE;
 
+  /** Not by the agent's clock, which stands still in a pause, while a plan grows old. */
+  private long followedAtNanos;
+
   /** What the services need from the host's agent. */
   public interface Context {
     /** Passes the event to {@link #on}, in the agent. Thread-safe. */
@@ -113,11 +116,12 @@ public final class HostedServices {
     PlanId latest = new PlanId(plan.epoch(), plan.number());
     if (!latest.equals(followed)) {
       followed = latest;
+      followedAtNanos = System.nanoTime();
       reportSoon();
     }
     services.forEach((id, service) -> {
       service.expect(plan.arriving().getOrDefault(id, RankSet.none()));
-      service.delete(plan.obsolete().getOrDefault(id, Set.of()));
+      service.delete(plan);
       if (plan.ready().contains(id) && service.ready.complete(Done.getInstance())) {
         reportSoon();
       }
@@ -245,17 +249,24 @@ public final class HostedServices {
       return files.map(ShardFiles::shards).orElse(Optional.of(Set.of()));
     }
 
-    /** Deletes obsolete shards, apart from those that a rank uses, loads or has yet to close. */
-    void delete(Set<Integer> obsolete) {
+    void delete(HostMessage.ServicePlan plan) {
+      Set<Integer> obsolete = plan.obsolete().getOrDefault(spec.id(), Set.of());
       if (!obsolete.isEmpty()) {
-        Set<Integer> inUse =
-            Stream.of(ahead.keySet(), ranksIn(State.class), preparations.loads(spec.id()).held())
-                .flatMap(Set::stream)
-                .map(layout::shardOf)
-                .collect(Collectors.toSet());
-        files.ifPresent(
-            disk -> disk.deleteAny(obsolete.stream().filter(shard -> !inUse.contains(shard))));
+        files.ifPresent(disk ->
+            disk.deleteAny(
+                obsolete.stream().filter(deletable()::contains),
+                () -> plan.allowsDeletion(spec.id(), System.nanoTime())));
       }
+    }
+
+    /** Omits the shards that a rank uses, loads or has yet to close. */
+    private Set<Integer> deletable() {
+      Set<Integer> shards = new HashSet<>(files.map(ShardFiles::deletable).orElse(Set.of()));
+      Stream.of(ahead.keySet(), ranksIn(State.class), preparations.loads(spec.id()).held())
+          .flatMap(Set::stream)
+          .map(layout::shardOf)
+          .forEach(shards::remove);
+      return shards;
     }
 
     void expect(RankSet ranks) {
@@ -377,6 +388,7 @@ public final class HostedServices {
           spec.memoryPerRank(),
           spec.returnTimeout(),
           localShards().orElseThrow(),
+          Optional.of(new ServiceReport.Deletable(deletable(), followedAtNanos)),
           followed,
           ready.isDone(),
           new Loads(

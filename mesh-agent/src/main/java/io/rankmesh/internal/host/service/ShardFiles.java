@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -47,7 +48,8 @@ final class ShardFiles {
   }
 
   /**
-   * @param onChange called on any thread when {@link #shards} may have changed
+   * @param onChange called on any thread when {@link #shards} or {@link #deletable} may have
+   *     changed
    */
   ShardFiles(
       WorldId service,
@@ -123,19 +125,34 @@ final class ShardFiles {
     onChange.run();
   }
 
-  /** Begins to delete one of these shards, unless another deletion is running. */
-  synchronized void deleteAny(Stream<Integer> obsolete) {
-    if (deletion.isEmpty()) {
-      deletion =
-          obsolete
-              .filter(shard -> listed.orElse(Set.of()).contains(shard) && !tried.contains(shard))
-              .findFirst()
-              .map(shard -> new Deletion(shard, new CountDownLatch(1)));
-      deletion.ifPresent(next -> threads.execute(() -> delete(next)));
+  /** Returns the shards whose deletion could begin now; none while another deletion is running. */
+  synchronized Set<Integer> deletable() {
+    return listed.orElse(Set.of()).stream()
+        .filter(shard -> deletion.isEmpty() && !tried.contains(shard))
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Begins to delete one of these shards, if any is {@link #deletable}.
+   *
+   * @param isAllowed tests whether the instruction is still fresh. The deleting thread asks again,
+   *     because it may start much later.
+   */
+  synchronized void deleteAny(Stream<Integer> obsolete, BooleanSupplier isAllowed) {
+    Optional<Integer> shard = obsolete.filter(deletable()::contains).findFirst();
+    if (shard.isPresent() && isAllowed.getAsBoolean()) {
+      Deletion next = new Deletion(shard.get(), new CountDownLatch(1));
+      deletion = Optional.of(next);
+      threads.execute(() -> delete(next, isAllowed));
     }
   }
 
-  private void delete(Deletion next) {
+  private void delete(Deletion next, BooleanSupplier isAllowed) {
+    if (!isAllowed.getAsBoolean()) {
+      end(next);
+      onChange.run();
+      return;
+    }
     try {
       LOG.info(
           "service {}: deleting shard {} here, because it serves elsewhere", service, next.shard);
@@ -148,9 +165,13 @@ final class ShardFiles {
     }
   }
 
-  private synchronized void onDeleted(Deletion done) {
+  private synchronized void end(Deletion running) {
     deletion = Optional.empty();
-    done.over.countDown();
+    running.over.countDown();
+  }
+
+  private synchronized void onDeleted(Deletion done) {
+    end(done);
     tried.add(done.shard);
     Background.after(times.retry).execute(() -> allowRetry(done.shard));
     refresh();
@@ -158,6 +179,7 @@ final class ShardFiles {
 
   private synchronized void allowRetry(int shard) {
     tried.remove(shard);
+    onChange.run();
   }
 
   /** Blocks while a shard is being deleted. */

@@ -13,6 +13,8 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.Test;
 /** The test runs the calls of the application itself, in the order that it wants. */
 class ShardFilesTest {
   private static final Duration FOR_EVER = Duration.ofDays(1);
+  private static final BooleanSupplier ALWAYS = () -> true;
 
   private final Set<Integer> disk = new HashSet<>(Set.of(0, 1));
   private final List<Integer> deletions = new ArrayList<>();
@@ -118,8 +121,8 @@ class ShardFilesTest {
     ShardFiles files = start(FOR_EVER, FOR_EVER);
     runCalls();
 
-    files.deleteAny(Stream.of(2, 0, 1));
-    files.deleteAny(Stream.of(1));
+    files.deleteAny(Stream.of(2, 0, 1), ALWAYS);
+    files.deleteAny(Stream.of(1), ALWAYS);
     runCalls();
 
     assertThat(deletions).containsExactly(0);
@@ -127,15 +130,42 @@ class ShardFilesTest {
   }
 
   @Test
+  void noShardIsDeletableDuringADeletion() {
+    ShardFiles files = start(FOR_EVER, FOR_EVER);
+    runCalls();
+
+    files.deleteAny(Stream.of(0), ALWAYS);
+    assertThat(files.deletable()).isEmpty();
+
+    runCalls();
+    assertThat(files.deletable()).containsExactly(1);
+  }
+
+  @Test
+  @DisplayName("SA-45: a deletion that expires before its thread runs is left for a later plan")
+  void aDeletionExpiresBeforeItsThreadRuns() {
+    ShardFiles files = start(FOR_EVER, FOR_EVER);
+    runCalls();
+    AtomicBoolean isFresh = new AtomicBoolean(true);
+
+    files.deleteAny(Stream.of(0), isFresh::get);
+    isFresh.set(false);
+    runCalls();
+
+    assertThat(deletions).isEmpty();
+    assertThat(files.deletable()).containsExactlyInAnyOrder(0, 1);
+  }
+
+  @Test
   void aFailedDeletionDoesNotHoldUpTheOthers() {
     ShardFiles files = start(FOR_EVER, FOR_EVER);
     runCalls();
     isDiskBroken = true;
-    files.deleteAny(Stream.of(0, 1));
+    files.deleteAny(Stream.of(0, 1), ALWAYS);
     calls.remove().run();
     isDiskBroken = false;
 
-    files.deleteAny(Stream.of(0, 1));
+    files.deleteAny(Stream.of(0, 1), ALWAYS);
     runCalls();
 
     assertThat(deletions).containsExactly(0, 1);
@@ -146,12 +176,12 @@ class ShardFilesTest {
     ShardFiles files = start(FOR_EVER, Duration.ZERO);
     runCalls();
     isDiskBroken = true;
-    files.deleteAny(Stream.of(0));
+    files.deleteAny(Stream.of(0), ALWAYS);
     calls.remove().run();
     isDiskBroken = false;
 
     Waiting.untilAsserted(() -> {
-      files.deleteAny(Stream.of(0));
+      files.deleteAny(Stream.of(0), ALWAYS);
       runCalls();
       assertThat(disk).containsExactly(1);
     });

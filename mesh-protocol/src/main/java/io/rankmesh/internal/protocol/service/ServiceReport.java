@@ -18,6 +18,7 @@ import java.util.Set;
  * @param rankBytes the memory that the host has declared for a rank; 0 if it has not
  * @param returnTimeout how long the host has declared that a replica waits for its node
  * @param localShards the shards whose files are on the host's disk
+ * @param deletable empty if the host has a version that does not let deletions expire
  * @param plan the latest {@link HostMessage.ServicePlan} that the host has followed
  * @param isReady whether a {@link HostMessage.ServicePlan} has ever called the host ready
  * @param prepared the ranks whose prepared values wait for their members
@@ -38,6 +39,7 @@ public record ServiceReport(
     long rankBytes,
     Duration returnTimeout,
     Set<Integer> localShards,
+    Optional<Deletable> deletable,
     PlanId plan,
     boolean isReady,
     Loads loads,
@@ -59,6 +61,16 @@ public record ServiceReport(
       return epoch.equals(other.epoch) && number >= other.number;
     }
   }
+
+  /**
+   * The deletions that the host could begin.
+   *
+   * @param shards the local shards that nothing uses; none while a deletion runs
+   * @param followedAtNanos when the host first followed the report's {@code plan}, by its own
+   *     {@link System#nanoTime}. The time in which it may begin a deletion counts from then.
+   */
+  @JsonTypeName("service-report.deletable")
+  public record Deletable(Set<Integer> shards, long followedAtNanos) {}
 
   /**
    * The progress of the host's loads.
@@ -97,6 +109,7 @@ public record ServiceReport(
         0,
         Duration.ZERO,
         Set.of(),
+        Optional.empty(),
         PlanId.NONE,
         false,
         Loads.NONE,

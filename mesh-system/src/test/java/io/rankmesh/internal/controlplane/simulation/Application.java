@@ -85,6 +85,10 @@ final class Application {
     return mesh.clock.between(1, mesh.clock.any(List.of(100, 3_000, 20_000)));
   }
 
+  long millisToDelete() {
+    return mesh.clock.between(1, mesh.clock.any(List.of(100, 4_000, 15_000)));
+  }
+
   boolean fails(int hostVersion, int rank) {
     return mesh.clock.now() < healsAt
         && (hostVersion == brokenVersion || rank == corruptRank || mesh.clock.chance(flakiness));

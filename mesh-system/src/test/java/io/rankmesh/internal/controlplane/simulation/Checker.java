@@ -8,6 +8,7 @@ final class Checker {
   final WorldChecker worlds;
   final ChangeChecker changes;
   final SwitchChecker switches;
+  final DeletionChecker deletions;
   final ServiceChecker services;
   final PlacementChecker placement;
 
@@ -19,6 +20,7 @@ final class Checker {
     this.worlds = new WorldChecker(mesh);
     this.changes = new ChangeChecker(mesh);
     this.switches = new SwitchChecker(mesh);
+    this.deletions = new DeletionChecker(mesh);
     this.services = new ServiceChecker(mesh);
     this.placement = new PlacementChecker(mesh);
   }

@@ -88,15 +88,15 @@ final class PlacementChecker {
             world.id().proc(rank));
       }
     }
-    plan.obsolete()
-        .forEach((host, shards) ->
+    plan.deletions()
+        .forEach((host, permit) ->
             check(
-                shards.stream()
+                permit.shards().stream()
                     .flatMapToInt(world.layout()::ranksOf)
                     .allMatch(rank -> serves.test(rank) && !ranksOn(world, host).contains(rank)),
                 "%s is to delete %s of %s, which don't all serve elsewhere",
                 host,
-                shards,
+                permit.shards(),
                 world.id()));
   }
 

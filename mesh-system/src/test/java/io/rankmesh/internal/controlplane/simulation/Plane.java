@@ -208,6 +208,7 @@ final class Plane {
     commits.submit(reply, now());
     if (mesh.hasServices() && isNewest()) {
       mesh.checker.placement.decided(this);
+      mesh.checker.deletions.decided(this);
     }
     if (isNewest() && worlds.hasTakenOver() && !mesh.checker.changes.open().isEmpty()) {
       mesh.checker.changes.review(this).ifPresent(whenStored -> commits.submit(whenStored, now()));

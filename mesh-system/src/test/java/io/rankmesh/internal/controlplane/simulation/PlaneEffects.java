@@ -103,6 +103,9 @@ final class PlaneEffects {
     } else if (effect instanceof Effect.PlanServices plan) {
       SimulatedHost host = hostOf(plan.host());
       long sentAt = mesh.clock.now();
+      if (!plan.obsolete().isEmpty()) {
+        host.services.planToDeleteSent();
+      }
       mesh.network.send(plane.node, host.node, () -> host.follow(plane, plan, sentAt));
     } else if (effect instanceof Effect.StartDeadline start) {
       Object timer = new Object();

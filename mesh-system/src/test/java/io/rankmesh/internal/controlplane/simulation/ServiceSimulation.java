@@ -17,8 +17,8 @@ import java.util.Set;
  * One random history of services: nodes join, leave and are updated, while loads fail and faults
  * occur. Even seeds have an embedded mesh, and odd ones a standalone mesh. In every third, the
  * nodes keep their shards on disks. {@link ProcessChecker}, {@link SwitchChecker}, {@link
- * PlacementChecker} and {@link ServiceChecker} check each step. At the end, all ranks that have a
- * place must serve, on hosts that are ready.
+ * DeletionChecker}, {@link PlacementChecker} and {@link ServiceChecker} check each step. At the
+ * end, all ranks that have a place must serve, on hosts that are ready.
  */
 final class ServiceSimulation implements Seeds.History {
   /** Longer than any timeout or backoff. */
@@ -105,6 +105,9 @@ final class ServiceSimulation implements Seeds.History {
     sometimes(3, faults::happen);
     sometimes(3, this::interruptAMove);
     sometimes(4, this::hangAMember);
+    if (application.hasDisks) {
+      sometimes(3, this::interruptACleanup);
+    }
     clock.runUntil(application.healsAt);
     faults.end();
     clock.runUntil(Math.max(updatesEnd, faults.outageEnd()));
@@ -268,6 +271,26 @@ final class ServiceSimulation implements Seeds.History {
     if (clock.now() < application.healsAt) {
       clock.in(clock.between(1, 3_000), this::interruptAMove);
     }
+  }
+
+  /**
+   * Gives a host files to delete. When it is told to do so, another host is lost, and the plan may
+   * wait for the end of a pause.
+   */
+  private void interruptACleanup() {
+    SimulatedHost cleaner = clock.any(hosts());
+    cleaner.node.run(cleaner.services::fillDisk);
+    cleaner.services.atNextPlanToDelete =
+        () -> {
+          List<SimulatedHost> others =
+              hosts().stream().filter(host -> host != cleaner && !host.procs().isEmpty()).toList();
+          if (clock.now() < application.healsAt && !others.isEmpty()) {
+            if (clock.chance(0.5)) {
+              faults.pause(cleaner.node);
+            }
+            lose("replica", clock.any(others).node);
+          }
+        };
   }
 
   private void lose(String part, Node node) {

@@ -13,7 +13,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServiceSimulationTest {
 
   @Test
-  @DisplayName("SA-26, SA-32, SA-35, SA-36: services keep their promises at each step, and settle")
+  @DisplayName(
+      "SA-26, SA-32, SA-35, SA-36, SA-45: services keep their promises at each step, and settle")
   void servicesMoveAndSettle() {
     Seeds.run(Seeds.selectedOr(LongStream.range(0, 40)), ServiceSimulation::new);
   }
@@ -85,6 +86,7 @@ class ServiceSimulationTest {
             "replica suspended",
             "replica waits for its node",
             "files deleted",
+            "deletion expired",
             "cold loads counted");
   }
 

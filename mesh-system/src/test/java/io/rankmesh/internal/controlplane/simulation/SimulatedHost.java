@@ -98,7 +98,7 @@ final class SimulatedHost {
 
   void follow(Plane plane, Effect.PlanServices plan, long sentAt) {
     if (!isOld(plane)) {
-      services.follow(plane.epoch(), plan, sentAt);
+      services.follow(plan.toMessage(plane.epoch()), sentAt);
     }
   }
 

@@ -1,11 +1,10 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.HostResources;
 import io.rankmesh.internal.protocol.service.ServiceReport;
 import io.rankmesh.internal.protocol.service.ServiceReport.FailedStarts;
 import io.rankmesh.internal.protocol.service.ServiceReport.PlanId;
-import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.host.HostMessage.ServicePlan;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -19,9 +18,13 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.ToLongBiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The services of one host: prepares ranks, starts members, reports both, and leaves in order. */
+/**
+ * The services of one host: prepares ranks, starts members, deletes files, reports all that, and
+ * leaves in order.
+ */
 final class SimulatedServices {
   private static final long REPORT_DELAY = 20;
   private static final long START_RETRY = 3_000;
@@ -34,12 +37,17 @@ final class SimulatedServices {
 
   final int version;
   final HostResources resources;
+
+  /** Runs once, when the next plan that names obsolete shards is sent to this host. */
+  Runnable atNextPlanToDelete = () -> {};
+
   private final Mesh mesh;
   private final Application.Machine machine;
   private final SimulatedHost host;
   private final Map<WorldId, Service> services = new TreeMap<>();
   private Phase phase = Phase.UP;
   private PlanId followed = PlanId.NONE;
+  private long followedAtNanos;
   private boolean isReportDue;
 
   private enum Phase {
@@ -77,6 +85,8 @@ final class SimulatedServices {
     long reliedOnAt = -1;
   }
 
+  private record Deletion(int shard, long endsAt) {}
+
   SimulatedServices(Mesh mesh, SimulatedHost host) {
     this.mesh = mesh;
     this.host = host;
@@ -86,14 +96,20 @@ final class SimulatedServices {
     mesh.application.services.forEach(spec -> services.put(spec.id(), new Service(spec)));
   }
 
-  void follow(Epoch epoch, Effect.PlanServices plan, long sentAt) {
-    PlanId id = new PlanId(epoch, plan.number());
+  void follow(ServicePlan plan, long sentAt) {
+    PlanId id = new PlanId(plan.epoch(), plan.number());
     if (!id.equals(followed)) {
       followed = id;
+      followedAtNanos = nowNanos();
       reportSoon();
     }
     services.values().forEach(service -> service.follow(plan, sentAt));
     beginLoads();
+  }
+
+  /** The clocks of two hosts have nothing in common, apart from their speed. */
+  private long nowNanos() {
+    return Duration.ofMillis(mesh.clock.now()).minusHours(host.node.id.uid()).toNanos();
   }
 
   void begun(SimulatedProc proc) {
@@ -179,6 +195,21 @@ final class SimulatedServices {
         .toList();
   }
 
+  void planToDeleteSent() {
+    mesh.clock.in(0, atNextPlanToDelete);
+    atNextPlanToDelete = () -> {};
+  }
+
+  /** Puts the files of all shards on the disk, as if each of them had once run here. */
+  void fillDisk() {
+    for (Service service : services.values()) {
+      if (service.spec.hasPreparation()) {
+        IntStream.range(0, service.spec.layout().shards().size()).forEach(service.files::add);
+        service.changed("disk filled");
+      }
+    }
+  }
+
   private void reportSoon() {
     if (!isReportDue) {
       isReportDue = true;
@@ -252,6 +283,7 @@ final class SimulatedServices {
     final Map<Integer, Load> members = new TreeMap<>();
     final Set<Integer> failed = new TreeSet<>();
     final Set<Integer> files;
+    Optional<Deletion> deletion = Optional.empty();
     long retryAt;
     boolean hasCausedOutage;
     boolean isReady;
@@ -262,7 +294,7 @@ final class SimulatedServices {
       this.files = machine.disk().computeIfAbsent(spec.id(), first -> new TreeSet<>());
     }
 
-    void follow(Effect.PlanServices plan, long sentAt) {
+    void follow(ServicePlan plan, long sentAt) {
       RankSet arriving = plan.arriving().getOrDefault(spec.id(), RankSet.none());
       for (int rank : List.copyOf(ahead.keySet())) {
         if (!arriving.contains(rank)) {
@@ -279,16 +311,38 @@ final class SimulatedServices {
           .filter(rank -> !ahead.containsKey(rank) && !members.containsKey(rank))
           .filter(rank -> !failed.contains(rank) || !isBackingOff())
           .forEach(this::prepare);
-      for (int shard : plan.obsolete().getOrDefault(spec.id(), Set.of())) {
-        if (spec.layout().ranksOf(shard).noneMatch(ranksWhere(any -> true)::contains)
-            && files.remove(shard)) {
-          changed("files deleted");
-        }
-      }
+      plan.obsolete().getOrDefault(spec.id(), Set.of()).stream()
+          .filter(shard -> deletable().contains(shard))
+          .findFirst()
+          .ifPresent(shard -> delete(shard, plan, sentAt));
       if (!isReady && plan.ready().contains(spec.id())) {
         isReady = true;
         changed("ready");
       }
+    }
+
+    private Set<Integer> deletable() {
+      Set<Integer> shards = new TreeSet<>(deletion.isPresent() ? Set.of() : files);
+      loads().forEach(load -> shards.remove(spec.layout().shardOf(load.getKey())));
+      return shards;
+    }
+
+    private void delete(int shard, ServicePlan plan, long sentAt) {
+      if (!plan.allowsDeletion(spec.id(), nowNanos())) {
+        mesh.seen.add("deletion expired");
+        return;
+      }
+      mesh.clock.say("%s begins to delete shard %s of %s", host, shard, spec.id());
+      mesh.checker.deletions.begins(host, spec, shard, sentAt);
+      long millis = mesh.application.millisToDelete();
+      deletion = Optional.of(new Deletion(shard, mesh.clock.now() + millis));
+      host.node.later(
+          millis,
+          () -> {
+            deletion = Optional.empty();
+            files.remove(shard);
+            changed("files deleted");
+          });
     }
 
     private void prepare(int rank) {
@@ -341,8 +395,12 @@ final class SimulatedServices {
         load.state = State.LOADING;
         load.hasBegun = true;
         load.isPreparing = spec.hasPreparation();
-        mesh.application.coldLoads += files.contains(spec.layout().shardOf(rank)) ? 0 : 1;
-        host.node.later(mesh.application.millisToLoad(), () -> loaded(rank, load));
+        int shard = spec.layout().shardOf(rank);
+        Optional<Deletion> awaited = deletion.filter(running -> running.shard == shard);
+        long wait =
+            awaited.map(running -> Math.max(0, running.endsAt - mesh.clock.now())).orElse(0L);
+        mesh.application.coldLoads += files.contains(shard) && awaited.isEmpty() ? 0 : 1;
+        host.node.later(wait + mesh.application.millisToLoad(), () -> loaded(rank, load));
         host.node.later(LEAVE_TIMEOUT, () -> markOverdue(rank, load));
         reportSoon();
       }
@@ -450,6 +508,7 @@ final class SimulatedServices {
           Duration.ofMillis(
               spec.layout().replicas().isPresent() ? mesh.application.returnTimeout : 0),
           new TreeSet<>(files),
+          Optional.of(new ServiceReport.Deletable(deletable(), followedAtNanos)),
           followed,
           isReady,
           new ServiceReport.Loads(

@@ -29,7 +29,7 @@ import java.util.Set;
  */
 final class SwitchChecker {
   /** The greatest age of the facts on which a stop may rely. */
-  private static final long RECENT = 4 * Times.SLOW_WRITE + 2 * Times.TICK;
+  static final long RECENT = 4 * Times.SLOW_WRITE + 2 * Times.TICK;
 
   private final Mesh mesh;
   private final Set<ProcIncarnation> restarted = new HashSet<>();
@@ -80,6 +80,12 @@ final class SwitchChecker {
         servedAt.put(proc, mesh.clock.now());
       }
     }
+  }
+
+  boolean hasServedSince(long millis, ProcId rank, SimulatedHost apartFrom) {
+    return servedAt.entrySet().stream()
+        .filter(member -> member.getKey().id().equals(rank) && member.getKey().host != apartFrom)
+        .anyMatch(member -> member.getValue() >= millis);
   }
 
   /**

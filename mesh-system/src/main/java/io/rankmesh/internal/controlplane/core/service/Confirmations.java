@@ -3,7 +3,6 @@ package io.rankmesh.internal.controlplane.core.service;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
-import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.service.ServiceReport.PlanId;
@@ -18,16 +17,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Makes sure that the stop of a service's member relies only on fresh facts.
+ * Makes sure that the stop of a service's member, and the deletion of a shard's files, rely only on
+ * fresh facts.
  *
  * <p>What the control plane knows may be seconds old: a crash takes that long to detect, and a
- * report may have crossed a plan that discards a prepared value. So when a stop is due, the control
- * plane first writes to the store, and then sends each host that the stop relies on a plan with a
- * new number. The write shows that the store can record the start of the next member. A report with
- * that number shows that the host is alive, and has followed all earlier plans.
+ * report may have crossed a plan that discards a prepared value. So when such a step is due, the
+ * control plane first writes to the store, and then sends each host that the step relies on a plan
+ * with a new number. The write shows that it is still in charge, and that the store can record the
+ * start of the next member. A report with that number shows that the host is alive, and has
+ * followed all earlier plans.
  *
  * <p>{@link ServiceMoves} decides anew in each round of planning. A request ends with the first
- * round in which its stop is not due, and is repeated if it grows old.
+ * round in which its step is not due, and is repeated if it grows old.
  */
 final class Confirmations {
   private final MeshState state;
@@ -35,9 +36,16 @@ final class Confirmations {
   /** The number of the latest plan that asks each host for a confirmation. */
   private final Map<ClusterNode, Long> numbers = new HashMap<>();
 
-  private Map<ProcIncarnation, Request> ofLastRound = Map.of();
-  private Map<ProcIncarnation, Request> ofThisRound = new HashMap<>();
+  private Map<Step, Request> ofLastRound = Map.of();
+  private Map<Step, Request> ofThisRound = new HashMap<>();
   private long nextNumber = 1;
+
+  /** Something that can't be undone. */
+  sealed interface Step {
+    record Stop(ProcIncarnation member) implements Step {}
+
+    record Deletion(WorldId service, HostNode host, Set<Integer> shards) implements Step {}
+  }
 
   private record Request(PlanId plan, Set<HostNode> hosts, Instant at) {}
 
@@ -46,16 +54,15 @@ final class Confirmations {
   }
 
   /**
-   * Returns one of these hosts that has not confirmed its state since the stop of a member became
-   * due; empty if all have. Asks them if necessary.
+   * Returns one of these hosts that has not confirmed its state since a step became due; empty if
+   * all have. Asks them if necessary.
    */
-  Optional<HostNode> missing(WorldState world, ProcSlot slot, Set<HostNode> hosts, Instant now) {
-    ProcIncarnation member = new ProcIncarnation(slot.proc(), slot.incarnation());
+  Optional<HostNode> missing(WorldState world, Step step, Set<HostNode> hosts, Instant now) {
     Request request =
-        Optional.ofNullable(ofLastRound.get(member))
+        Optional.ofNullable(ofLastRound.get(step))
             .filter(open -> open.hosts.containsAll(hosts) && isFresh(open, now))
             .orElseGet(() -> ask(hosts, now));
-    ofThisRound.put(member, request);
+    ofThisRound.put(step, request);
     return hosts.stream()
         .filter(host ->
             !ServiceMembers.of(world).on(host, report -> report.plan().isAtLeast(request.plan)))

@@ -8,7 +8,6 @@ import io.rankmesh.service.WaitReason;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * What the last round of planning has found for one service. It is not stored, because the next
@@ -17,14 +16,14 @@ import java.util.Set;
  * @param unplaced the ranks without a proc that no host may take now
  * @param delayedMoves the members that should move or restart, and have to wait
  * @param refused the members that should move, and that no host will take until the cluster changes
- * @param obsolete the shards whose files each host should delete
+ * @param deletions the files that each host may delete now
  */
 public record LastPlan(
     List<WorldCause.Unplaced> unplaced,
     List<WorldCause.MoveDelayed> delayedMoves,
     Map<Integer, WaitReason> refused,
     Map<HostNode, ServiceNode> nodes,
-    Map<HostNode, Set<Integer>> obsolete) {
+    Map<HostNode, Deletions.Permit> deletions) {
 
   static final LastPlan NONE = new LastPlan(List.of(), List.of(), Map.of(), Map.of(), Map.of());
 
@@ -47,6 +46,6 @@ public record LastPlan(
 
   /** Returns the same with the delays that the switches have added. */
   public LastPlan with(List<WorldCause.MoveDelayed> delays) {
-    return new LastPlan(unplaced, delays, refused, nodes, obsolete);
+    return new LastPlan(unplaced, delays, refused, nodes, deletions);
   }
 }

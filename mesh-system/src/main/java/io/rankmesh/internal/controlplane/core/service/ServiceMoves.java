@@ -46,14 +46,18 @@ import java.util.stream.IntStream;
 public final class ServiceMoves {
   private final MeshState state;
   private final Launcher launcher;
+  private final Confirmations confirmations;
   private final Switches switches;
+  private final Deletions deletions;
   private boolean isPostponed;
   private boolean hasShrunk;
 
   ServiceMoves(MeshState state, Launcher launcher, Confirmations confirmations) {
     this.state = state;
     this.launcher = launcher;
+    this.confirmations = confirmations;
     this.switches = new Switches(state, launcher, confirmations);
+    this.deletions = new Deletions(state, confirmations);
   }
 
   /**
@@ -132,6 +136,7 @@ public final class ServiceMoves {
         .forEach((id, plan) -> plans.put(state.world(id).orElseThrow(), plan));
     plans.forEach((world, plan) -> apply(world, plan, now));
     switches.begin(plans, isPostponed, now);
+    confirmations.endRound();
   }
 
   private void apply(WorldState world, Plan plan, Instant now) {
@@ -159,7 +164,7 @@ public final class ServiceMoves {
     world.goal().outdate(members, Cause.MOVE);
     Placement.onHosts(state, world, moves).forEach(world.hosts()::reserve);
     start(world, starts, now);
-    noteObstacles(world, plan);
+    noteObstacles(world, plan, now);
   }
 
   /** Ends a move. A member keeps running, and a rank without one is placed anew. */
@@ -194,7 +199,7 @@ public final class ServiceMoves {
   }
 
   /** Records why ranks can't start or move. Those without a proc give up their former hosts. */
-  private void noteObstacles(WorldState world, Plan plan) {
+  private void noteObstacles(WorldState world, Plan plan, Instant now) {
     Map<Ruling.Objection, List<Integer>> unplaced = new LinkedHashMap<>();
     Map<Integer, WaitReason> refused = new HashMap<>();
     plan.obstacles()
@@ -213,7 +218,11 @@ public final class ServiceMoves {
     ServiceWorkload.of(world)
         .lastPlan(
             new LastPlan(
-                causes, LastPlan.of(world).delayedMoves(), refused, plan.nodes(), plan.obsolete()));
+                causes,
+                LastPlan.of(world).delayedMoves(),
+                refused,
+                plan.nodes(),
+                deletions.confirmed(world, plan, now)));
   }
 
   /** Warns when shards begin to have no place for any replica. A missing second one is no news. */

@@ -339,6 +339,7 @@ public final class Services {
                 confirmations.numberFor(host),
                 new HashMap<>(),
                 new HashMap<>(),
+                new HashMap<>(),
                 new HashSet<>()));
       }
     }
@@ -351,8 +352,11 @@ public final class Services {
             && ServiceMembers.of(world).on(host, ServiceReport::hasPreparation)) {
           plan.arriving().put(world.id(), arriving);
         }
-        Optional.ofNullable(LastPlan.of(world).obsolete().get(host))
-            .ifPresent(shards -> plan.obsolete().put(world.id(), shards));
+        Optional.ofNullable(LastPlan.of(world).deletions().get(host))
+            .ifPresent(permit -> {
+              plan.obsolete().put(world.id(), permit.shards());
+              permit.expiryNanos().ifPresent(at -> plan.deleteBeforeNanos().put(world.id(), at));
+            });
         if (requireNonNull(LastPlan.of(world).nodes().get(host)).whyNotReady().isEmpty()) {
           plan.ready().add(world.id());
         }

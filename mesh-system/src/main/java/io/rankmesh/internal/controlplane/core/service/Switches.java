@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.reconcile.Launcher;
+import io.rankmesh.internal.controlplane.core.service.Confirmations.Step;
 import io.rankmesh.internal.controlplane.core.service.allocation.Plan;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
@@ -17,6 +18,7 @@ import io.rankmesh.internal.protocol.WorldUpdate;
 import io.rankmesh.internal.protocol.service.ServiceReport;
 import io.rankmesh.service.WaitReason;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
@@ -105,7 +107,6 @@ final class Switches {
             leaveDelay()
                 .or(() -> Optional.of(new Delay(WaitReason.NODE_JOINED)).filter(any -> isJoining)));
     plans.forEach((world, plan) -> begin(world, plan, pace, now));
-    confirmations.endRound();
     if (switching.size() > before) {
       state.emit(
           new Effect.StartDeadline(
@@ -233,8 +234,9 @@ final class Switches {
     Set<HostNode> hosts = new LinkedHashSet<>(List.of(next));
     Stream.concat(Stream.of(slot), ServiceMembers.of(world).steadyReplicas(slot, due))
         .forEach(member -> member.host().ifPresent(hosts::add));
+    Step stop = new Step.Stop(new ProcIncarnation(slot.proc(), slot.incarnation()));
     return confirmations
-        .missing(world, slot, hosts, now)
+        .missing(world, stop, hosts, now)
         .map(host -> new Delay(WaitReason.UNCONFIRMED, host));
   }
 

@@ -7,7 +7,8 @@
  *   <li>{@code AllocatorInput} describes the cluster to the package {@code allocation}, which
  *       decides where each replica runs.
  *   <li>{@code ServiceMoves} carries out that plan. {@code Switches} decides when an old member
- *       stops, after {@code Confirmations} from the hosts concerned.
+ *       stops, and {@code Deletions} when a host deletes files. Both wait for {@code Confirmations}
+ *       from the hosts concerned.
  * </ol>
  *
  * <p>The rest of the control plane sees a service only through its {@code ServiceWorkload}.

@@ -7,8 +7,10 @@ import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.Notification.LastState;
 import io.rankmesh.internal.protocol.WorldUpdate;
 import io.rankmesh.internal.protocol.WorldUpdate.Version;
+import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.host.ProcIncarnations;
 import io.rankmesh.protocol.host.ProcessGroup;
@@ -82,14 +84,21 @@ public sealed interface Effect {
    * services it is ready.
    *
    * @param number rises when the host should confirm its state
+   * @param deleteBeforeNanos when the deletions of each service expire, by the host's clock
    */
   record PlanServices(
       HostNode host,
       long number,
       Map<WorldId, RankSet> arriving,
       Map<WorldId, Set<Integer>> obsolete,
+      Map<WorldId, Long> deleteBeforeNanos,
       Set<WorldId> ready)
-      implements Effect {}
+      implements Effect {
+    public HostMessage.ServicePlan toMessage(Epoch epoch) {
+      return new HostMessage.ServicePlan(
+          epoch, number, arriving, obsolete, Optional.of(deleteBeforeNanos), ready);
+    }
+  }
 
   /** Notifies the host that no world uses it. */
   record RefuseHost(HostNode host, Refusal refusal) implements Effect {}
@@ -219,8 +228,8 @@ public sealed interface Effect {
     record Switches(WorldId world) implements Deadline {}
 
     /**
-     * The end of the wait for hosts to confirm their state before a switch. The world is {@link
-     * WorldId#SYSTEM}.
+     * The end of the wait for hosts to confirm their state before a switch or a deletion. The world
+     * is {@link WorldId#SYSTEM}.
      */
     record Confirmations(WorldId world) implements Deadline {}
 

@@ -24,6 +24,7 @@ import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -52,9 +53,11 @@ public final class ServiceHosts {
   static final String VERSION_2 = "2";
 
   private final Scene scene;
+  private final Instant startedAt;
   private final Map<String, Map<WorldId, Shape>> declared = new TreeMap<>();
   private final Map<String, Effect.PlanServices> plans = new HashMap<>();
   private final Map<String, PlanId> followed = new HashMap<>();
+  private final Map<String, Long> followedAtNanos = new HashMap<>();
   private final Map<String, Set<ProcId>> failed = new HashMap<>();
   private final Map<ProcId, String> running = new HashMap<>();
   private final Map<String, Map<WorldId, ServiceReport>> reported = new HashMap<>();
@@ -95,6 +98,12 @@ public final class ServiceHosts {
   /** Whether the hosts keep the shards that they have loaded, and report them. */
   boolean hasDisks;
 
+  /** Selects the hosts that are busy with a slow deletion. */
+  Predicate<String> isDeleting = node -> false;
+
+  /** False for hosts of an older version. */
+  boolean letDeletionsExpire = true;
+
   /**
    * Returns the name of a node's disk. Two nodes have the same if one returns with a new address.
    */
@@ -113,6 +122,7 @@ public final class ServiceHosts {
 
   public ServiceHosts(Scene scene) {
     this.scene = scene;
+    this.startedAt = scene.now;
   }
 
   void nodeDeclares(String node, Map<WorldId, Shape> services, ProcIncarnation... leftovers) {
@@ -284,8 +294,7 @@ public final class ServiceHosts {
     if (request instanceof Effect.PlanServices plan) {
       if (!isSilent.test(plan.host().node())) {
         plans.put(plan.host().node(), plan);
-        followed.put(plan.host().node(), new PlanId(scene.epoch(), plan.number()));
-        plan.obsolete().values().forEach(shardsOnDisk(plan.host().node())::removeAll);
+        follow(plan.host().node(), plan.toMessage(scene.epoch()));
       }
     } else if (request instanceof Effect.StartDeadline timer
         && timer.deadline() instanceof Effect.Deadline.Planning) {
@@ -306,6 +315,20 @@ public final class ServiceHosts {
         scene.procJoins(joinRequest(proc.id(), proc.incarnation(), spawn.host().node()));
       }
     }
+  }
+
+  private void follow(String node, HostMessage.ServicePlan plan) {
+    long nowNanos = Duration.between(startedAt, scene.now).toNanos();
+    PlanId id = new PlanId(plan.epoch(), plan.number());
+    if (!id.equals(followed.put(node, id))) {
+      followedAtNanos.put(node, nowNanos);
+    }
+    plan.obsolete()
+        .forEach((service, shards) -> {
+          if (!letDeletionsExpire || plan.allowsDeletion(service, nowNanos)) {
+            shardsOnDisk(node).removeAll(shards);
+          }
+        });
   }
 
   private void stop(ProcIncarnation proc) {
@@ -383,6 +406,11 @@ public final class ServiceHosts {
         rankBytes.applyAsLong(node, id),
         returnTimeout,
         Set.copyOf(shardsOnDisk(node)),
+        Optional.of(
+                new ServiceReport.Deletable(
+                    isDeleting.test(node) ? Set.of() : Set.copyOf(shardsOnDisk(node)),
+                    followedAtNanos.getOrDefault(node, 0L)))
+            .filter(any -> letDeletionsExpire),
         followed.getOrDefault(node, PlanId.NONE),
         isReady(node, id),
         new ServiceReport.Loads(held, queued, overdue, provenHosts.contains(List.of(node, id))),

@@ -169,6 +169,7 @@ final class Fleet {
         service.rankBytes,
         /* returnTimeout= */ Duration.ZERO,
         node.files,
+        /* deletable= */ Optional.empty(),
         ServiceReport.PlanId.NONE,
         node.isReady,
         new ServiceReport.Loads(held, Set.of(), Set.of(), node.isProven),
