@@ -67,10 +67,11 @@ final class Stashes {
   }
 
   private static List<Object> partsOf(Object whole) {
-    if (whole instanceof Object[] array && array.length <= MAX_ARRAY_LENGTH) {
-      return Arrays.stream(array).filter(Objects::nonNull).toList();
-    }
     List<Object> parts = new ArrayList<>();
+    if (whole instanceof Object[] array && array.length <= MAX_ARRAY_LENGTH) {
+      Arrays.stream(array).filter(Objects::nonNull).forEach(parts::add);
+      return parts;
+    }
     Class<?> type = whole.getClass();
     try {
       for (; type != null && !type.getName().startsWith("java."); type = type.getSuperclass()) {
