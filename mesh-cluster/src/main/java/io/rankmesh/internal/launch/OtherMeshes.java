@@ -90,7 +90,7 @@ final class OtherMeshes {
             ? !caller.mesh().equals(mesh())
             // A node of an older version names no mesh. It can't have a rank of an unused one.
             : !isIdle && !wasRemoved && (records.isEmpty() || stance == Stance.GUEST);
-    if (!isOfOtherMesh || replacesOthers(mesh())) {
+    if (!isOfOtherMesh || replaces(mesh(), caller.mesh())) {
       return Verdict.DISMISS;
     } else if (stance == Stance.GUEST) {
       return Verdict.IGNORE;
@@ -102,9 +102,21 @@ final class OtherMeshes {
     return hasRanks ? Verdict.IGNORE : Verdict.GIVE_WAY;
   }
 
-  /** Returns whether this node ends the ranks of other meshes when it leads this one. */
-  boolean replacesOthers(Optional<String> mesh) {
-    return stance == Stance.REPLACES || mesh.filter(Restoration::isRestored).isPresent();
+  /** Returns whether this node ends the ranks of any other mesh. */
+  boolean replacesAll() {
+    return stance == Stance.REPLACES;
+  }
+
+  /**
+   * Returns whether this node ends the ranks of another mesh when it leads this one.
+   *
+   * @param other empty for a node of an older version
+   */
+  boolean replaces(Optional<String> mesh, Optional<String> other) {
+    return replacesAll()
+        || mesh.filter(Restoration::isRestored)
+            .filter(own -> other.stream().allMatch(it -> Restoration.isRestoredFrom(own, it)))
+            .isPresent();
   }
 
   private Optional<String> mesh() {

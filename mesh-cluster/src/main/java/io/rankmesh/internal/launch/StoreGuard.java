@@ -109,9 +109,6 @@ final class StoreGuard implements MeshDowning.Callers {
    * @param mesh that of this cluster's stores; empty if they have none
    */
   void giveWayToRivals(Optional<String> mesh) {
-    if (others.replacesOthers(mesh)) {
-      return;
-    }
     List<String> members =
         ClusterState.members(cluster.state()).map(it -> it.address().toString()).toList();
     others
@@ -119,6 +116,7 @@ final class StoreGuard implements MeshDowning.Callers {
         .ifPresent(caller -> giveWay(caller.address(), caller.mesh()));
     olderHosts().stream()
         .filter(host -> leases.meshOf(host).isPresent() && !leases.meshOf(host).equals(mesh))
+        .filter(host -> !others.replaces(mesh, leases.meshOf(host)))
         .forEach(host -> giveWay(host.address(), leases.meshOf(host)));
   }
 
@@ -137,7 +135,7 @@ final class StoreGuard implements MeshDowning.Callers {
       return Optional.of("giving way to another mesh");
     }
     return unheard
-        .filter(host -> !isKnown && !others.replacesOthers(mesh))
+        .filter(host -> !isKnown && !others.replacesAll())
         .map(host -> "waiting for %s to say which mesh it belongs to".formatted(host.address()));
   }
 

@@ -172,7 +172,7 @@ public final class Backups {
     }
     long newest =
         buckets.stream().mapToLong(it -> it.version().epoch().value()).max().orElseThrow();
-    String mesh = Restoration.meshId(UUID.randomUUID());
+    String mesh = Restoration.meshId(UUID.randomUUID(), buckets.getFirst().mesh());
     PrivateDirectory.create(store);
     copyCode(jars, store);
     Epoch epoch = new Epoch(Math.max(newest + 1, now.toEpochMilli()));

@@ -58,10 +58,22 @@ class OtherMeshesTest {
 
   @Test
   void anExplicitStepEndsTheOtherMesh() {
-    String restored = Restoration.meshId(new UUID(1, 2));
+    String restored = Restoration.meshId(new UUID(1, 2), /* source= */ "other");
 
     assertThat(verdicts(node(Stance.REPLACES, "own"), BUSY, IDLE)).containsOnly(DISMISS);
     assertThat(verdicts(node(Stance.DEFAULT, restored), BUSY, IDLE)).containsOnly(DISMISS);
+  }
+
+  @Test
+  void aRestoredMeshEndsOnlyTheMeshThatItWasRestoredFrom() {
+    String first = Restoration.meshId(new UUID(1, 2), /* source= */ "staging");
+    String second = Restoration.meshId(new UUID(3, 4), /* source= */ first);
+
+    assertThat(verdicts(node(Stance.DEFAULT, first), BUSY, IDLE)).containsOnly(GIVE_WAY);
+    assertThat(verdicts(node(Stance.DEFAULT, second), host(first, /* hasRanks= */ true)))
+        .containsOnly(DISMISS);
+    assertThat(verdicts(node(Stance.DEFAULT, first), host(second, /* hasRanks= */ true)))
+        .containsOnly(GIVE_WAY);
   }
 
   @Test

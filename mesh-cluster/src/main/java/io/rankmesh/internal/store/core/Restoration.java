@@ -14,17 +14,27 @@ import java.util.UUID;
  * the ranks there have stopped.
  */
 public final class Restoration {
-  private static final String RESTORED = "restored-";
+  private static final String RESTORED = "-restored-from-";
 
   private Restoration() {}
 
-  /** Returns the id of a restored mesh. All its nodes learn the id, and thus how it has begun. */
-  public static String meshId(UUID random) {
-    return RESTORED + random;
+  /**
+   * Returns the id of a restored mesh. All its nodes learn the id, and thus which mesh it replaces.
+   */
+  public static String meshId(UUID random, String source) {
+    return random + RESTORED + withoutSource(source);
+  }
+
+  private static String withoutSource(String mesh) {
+    return mesh.split(RESTORED, 2)[0];
+  }
+
+  public static boolean isRestoredFrom(String mesh, String source) {
+    return mesh.endsWith(RESTORED + withoutSource(source));
   }
 
   public static boolean isRestored(String mesh) {
-    return mesh.startsWith(RESTORED);
+    return mesh.contains(RESTORED);
   }
 
   /**
