@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -62,20 +61,20 @@ final class StateDirectory {
 
   /**
    * Throws if a store beside {@code directory} may be the one that this node has used under another
-   * name or address. It may as well be that of a stopped clone, so only the operator can choose.
+   * name or address. It may as well be that of another machine with the same home, so only the
+   * operator can choose.
    *
    * @param isUnshared whether all stores there are of this machine
    */
   static void refuseIfRenamed(Path directory, int port, boolean isUnshared) throws IOException {
-    Pattern names =
-        Pattern.compile("(?<host>.+?)_" + port + "(?:_(?<name>.*)-(?<id>\\p{XDigit}{8}))?");
+    Pattern names = Pattern.compile("(?<host>.+?)_" + port + "(_.*-\\p{XDigit}{8})?");
     Matcher own = names.matcher(String.valueOf(directory.getFileName()));
     List<Path> former = new ArrayList<>();
     for (Path other : PrivateDirectory.list(directory.resolveSibling("."), "*")) {
       Matcher its = names.matcher(String.valueOf(other.getFileName()));
       if (own.matches()
           && its.matches()
-          && (isUnshared || isSameMachine(own, its))
+          && (isUnshared || own.group("host").equals(its.group("host")))
           && isIdleStore(other)) {
         former.add(other.normalize());
       }
@@ -89,13 +88,6 @@ final class StateDirectory {
                   directory,
                   former.stream().map(Path::toString).sorted().collect(joining(" and "))));
     }
-  }
-
-  /** Returns whether two stores are of one loopback address, and share the machine's name or id. */
-  private static boolean isSameMachine(Matcher own, Matcher other) {
-    Predicate<String> share =
-        part -> own.group(part) != null && own.group(part).equals(other.group(part));
-    return share.test("host") && (share.test("name") || share.test("id"));
   }
 
   /** Returns whether a directory has a store that no running node uses. */

@@ -51,7 +51,7 @@ class StateDirectoryTest {
 
   @Test
   void refusesToStartEmptyBesideTheStoreOfARenamedMachine() throws IOException {
-    Path old = store("127.0.0.1_7_" + Platform.MACHINE.replaceFirst(".*-", "former-name-"));
+    Path old = store("127.0.0.1_7_former-name-0000000b");
     Map<String, String> environment = Map.of("XDG_STATE_HOME", user.toString());
 
     assertThatThrownBy(() -> StateDirectory.of(environment, "127.0.0.1", 7))
@@ -62,8 +62,7 @@ class StateDirectoryTest {
   }
 
   @Test
-  void ignoresTheStoresOfOtherMachinesInASharedHome() throws IOException {
-    store("127.0.0.1_7_other-0000000b");
+  void ignoresStoresThatAreInUseOrOfAnotherAddress() throws IOException {
     store("127.0.0.1_77_own-0000000a");
     store("10.0.0.2_7");
     Path clone = store("127.0.0.1_7_clone-0000000a");
