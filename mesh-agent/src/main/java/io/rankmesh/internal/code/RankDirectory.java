@@ -13,21 +13,27 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The directory of one process with shipped files. When the process has exited, the copies that it
  * has not changed are deleted. Everything else there is the user's, and is never deleted.
  *
- * <p>All copies get one modification time in the past, so that any write shows, however coarse the
- * clock of the file system is. A <em>receipt</em> in the host's {@link ContentStore} has that time
- * and the names of the copies, so that the next host can delete them after a crash.
+ * <p>Each copy gets a modification time of its own in the past, so that any write shows, however
+ * coarse the clock of the file system is, and so does a replacement by another copy. A
+ * <em>receipt</em> in the host's {@link ContentStore} has the latest of these times and the names
+ * of the copies, so that the next host can delete them after a crash.
  */
 public final class RankDirectory {
+  private static final Logger LOG = LoggerFactory.getLogger(RankDirectory.class);
+
   /** Suffix of the names of receipts. */
   static final String RECEIPT = ".copies";
 
@@ -43,14 +49,15 @@ public final class RankDirectory {
   private final Path receipt;
   private final Instant copiedAt;
 
-  /** The shipped files and directories. */
-  private final Set<Path> copies;
+  /** The shipped files and directories, with the times that they were given. */
+  private final Map<Path, FileTime> copies = new LinkedHashMap<>();
 
-  private RankDirectory(Path path, Path receipt, Instant copiedAt, Set<Path> copies) {
+  private RankDirectory(Path path, Path receipt, Instant copiedAt, List<Path> shipped) {
     this.path = path;
     this.receipt = receipt;
     this.copiedAt = copiedAt;
-    this.copies = copies;
+    shipped.forEach(
+        copy -> copies.put(copy, FileTime.from(copiedAt.minusSeconds(2L * copies.size()))));
   }
 
   /**
@@ -67,11 +74,13 @@ public final class RankDirectory {
     Path path = firstWritable(parents).resolve(name);
     Path receipt = stored.getFirst().resolveSibling(name + RECEIPT);
     Instant copiedAt = now.truncatedTo(ChronoUnit.MINUTES).minusSeconds(60);
-    RankDirectory empty = new RankDirectory(path, receipt, copiedAt, Set.of());
+    RankDirectory empty = new RankDirectory(path, receipt, copiedAt, List.of());
     try {
       empty.writeReceipt();
-      ProgramFiles.copy(files, stored, Files.createDirectory(empty.staging()));
-      RankDirectory full = new RankDirectory(path, receipt, copiedAt, empty.backdateCopies());
+      PrivateDirectory.newDirectory(empty.staging());
+      ProgramFiles.copy(files, stored, empty.staging());
+      RankDirectory full = new RankDirectory(path, receipt, copiedAt, empty.stagedCopies());
+      full.backdateStagedCopies();
       full.writeReceipt();
       Files.move(full.staging(), path);
       return full;
@@ -85,11 +94,10 @@ public final class RankDirectory {
     List<String> problems = new ArrayList<>();
     for (Path parent : parents) {
       try {
-        PrivateDirectory.create(parent);
-        if (Files.isWritable(parent)) {
+        if (PrivateDirectory.createOrCheck(parent) && Files.isWritable(parent)) {
           return parent.toAbsolutePath();
         }
-        problems.add(parent + " can't be written");
+        problems.add(parent + " is read-only, or is owned or writable by other users");
       } catch (IOException e) {
         problems.add(Throwables.message(e));
       }
@@ -104,23 +112,23 @@ public final class RankDirectory {
     return path.resolveSibling(path.getFileName() + ".part");
   }
 
-  /** Sets the time of the staged copies, and returns their final paths. */
-  private Set<Path> backdateCopies() throws IOException {
+  /** Returns the final paths of the staged copies. */
+  private List<Path> stagedCopies() throws IOException {
     try (Stream<Path> tree = Files.walk(staging())) {
-      List<Path> staged = tree.toList();
-      for (Path copy : staged) {
-        Files.setLastModifiedTime(copy, FileTime.from(copiedAt));
-      }
-      return staged.stream()
-          .map(copy -> path.resolve(staging().relativize(copy)))
-          .collect(Collectors.toSet());
+      return tree.map(copy -> path.resolve(staging().relativize(copy))).toList();
+    }
+  }
+
+  private void backdateStagedCopies() throws IOException {
+    for (Map.Entry<Path, FileTime> copy : copies.entrySet()) {
+      Files.setLastModifiedTime(staging().resolve(path.relativize(copy.getKey())), copy.getValue());
     }
   }
 
   private void writeReceipt() throws IOException {
     Files.writeString(
         receipt,
-        Stream.concat(Stream.of(path, copiedAt), copies.stream().map(path::relativize))
+        Stream.concat(Stream.of(path, copiedAt), copies.keySet().stream().map(path::relativize))
             .map(field -> field + SEPARATOR)
             .collect(Collectors.joining()));
   }
@@ -132,11 +140,13 @@ public final class RankDirectory {
       List<String> fields = List.of(text.split(SEPARATOR, -1));
       if (fields.size() > 2) { // the last field is empty, or was cut off by the crash
         Path path = Path.of(fields.get(0));
-        Set<Path> copies =
-            fields.subList(2, fields.size() - 1).stream()
-                .map(path::resolve)
-                .collect(Collectors.toSet());
-        new RankDirectory(path, receipt, Instant.parse(fields.get(1)), copies).deleteCopies();
+        List<Path> copies =
+            fields.subList(2, fields.size() - 1).stream().map(path::resolve).toList();
+        String left =
+            new RankDirectory(path, receipt, Instant.parse(fields.get(1)), copies).deleteCopies();
+        if (!left.isEmpty()) {
+          LOG.warn("a rank of a host that has crashed here has left {} in {}", left, path);
+        }
       }
     } catch (IOException | RuntimeException unreadable) {
       // Without a receipt, any file could be the user's, so all stay.
@@ -167,12 +177,12 @@ public final class RankDirectory {
   /** Follows no link, and enters no directory that the process has created. */
   private void deleteIfUnchanged(Path entry) {
     if (!Files.isDirectory(entry, NOFOLLOW_LINKS)) {
-      if (copies.contains(entry) && isUnchanged(entry)) {
+      if (copies.containsKey(entry) && isUnchanged(entry)) {
         entry.toFile().delete();
       }
     } else if (entry.endsWith(BYTECODE)) {
       ProgramFiles.delete(entry);
-    } else if (copies.contains(entry)) {
+    } else if (copies.containsKey(entry)) {
       entries(entry).forEach(this::deleteIfUnchanged);
       entry.toFile().delete(); // fails unless it is empty
     }
@@ -180,7 +190,7 @@ public final class RankDirectory {
 
   private boolean isUnchanged(Path copy) {
     try {
-      return Files.getLastModifiedTime(copy, NOFOLLOW_LINKS).toInstant().equals(copiedAt);
+      return Files.getLastModifiedTime(copy, NOFOLLOW_LINKS).equals(copies.get(copy));
     } catch (IOException unknown) {
       return false;
     }

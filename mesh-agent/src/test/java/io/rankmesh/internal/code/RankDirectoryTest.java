@@ -1,5 +1,6 @@
 package io.rankmesh.internal.code;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -11,10 +12,13 @@ import io.rankmesh.topology.ProcIncarnation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -93,6 +97,28 @@ class RankDirectoryTest {
 
     assertThat(directory.deleteCopies()).isEqualTo("train.py");
     assertThat(copy).hasContent("new");
+  }
+
+  @Test
+  void aCopyThatIsReplacedByAnotherWithItsTimeStays() throws IOException {
+    RankDirectory directory = create();
+    Path path = directory.path();
+    Files.move(path.resolve("train.py"), path.resolve("lib/model.py"), REPLACE_EXISTING);
+
+    directory.deleteCopies();
+
+    assertThat(path.resolve("lib/model.py")).hasContent("old");
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void aChosenPlaceKeepsItsPermissions() throws IOException {
+    Set<PosixFilePermission> readable = PosixFilePermissions.fromString("rwxr-xr-x");
+    Files.setPosixFilePermissions(Files.createDirectory(ranks), readable);
+
+    create();
+
+    assertThat(Files.getPosixFilePermissions(ranks)).isEqualTo(readable);
   }
 
   @Test
