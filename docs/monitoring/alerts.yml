@@ -4,13 +4,12 @@ groups:
   - name: rankmesh
     rules:
       - alert: MeshControlPlaneDown
-        # The nodes say so, or none can be scraped, or all have left the targets within the last day, or there never was one.
+        # The nodes say so, or all nodes of a mesh have gone silent within the last day, or no mesh has reported at all.
+        # Kubernetes gives each revision of a pod another hash, which makes no other deployment.
         expr: >-
           max without (instance, pod, node) (mesh_control_plane_up) < 1
-          or max without (instance, pod, node) (up and on (job, instance) last_over_time(mesh_control_plane_up[1d])) < 1
-          or on (cluster, namespace, job) (
-          group by (cluster, namespace, job) (last_over_time(mesh_control_plane_up[1d]))
-          unless on (cluster, namespace, job) mesh_control_plane_up)
+          or group without (instance, pod, node, pod_template_hash, controller_revision_hash) (last_over_time(mesh_control_plane_up[1d]))
+          unless group without (instance, pod, node, pod_template_hash, controller_revision_hash) (mesh_control_plane_up)
           or on () absent(mesh_control_plane_up)
         for: 1m
         labels:

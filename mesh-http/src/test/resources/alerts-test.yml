@@ -31,29 +31,24 @@ tests:
     interval: 1m
     input_series:
       - {series: 'mesh_control_plane_up{job="mesh",env="staging",instance="a"}', values: '1x20'}
-      - {series: 'up{job="mesh",env="staging",instance="a"}', values: '1x20'}
       - {series: 'mesh_control_plane_up{job="mesh",env="down",instance="b",pod="b",node="b"}', values: '0x20'}
       - {series: 'mesh_control_plane_up{job="mesh",env="down",instance="c",pod="c",node="c"}', values: '0x20'}
       - {series: 'mesh_control_plane_up{job="mesh",env="silent",instance="d"}', values: '1 1 stale'}
-      - {series: 'up{job="mesh",env="silent",instance="d"}', values: '1 1 0x18'}
-      - {series: 'mesh_control_plane_up{job="mesh",namespace="gone",instance="e"}', values: '1 1 stale'}
-      - {series: 'up{job="mesh",namespace="gone",instance="e"}', values: '1 1 stale'}
-      - {series: 'mesh_control_plane_up{job="mesh",namespace="updated",instance="f",version="1"}', values: '1 1 stale'}
-      - {series: 'mesh_control_plane_up{job="mesh",namespace="updated",instance="g",version="2"}', values: '_ _ 1x18'}
-      - {series: 'up{job="database",instance="h"}', values: '0x20'}
+      - {series: 'mesh_control_plane_up{job="mesh",env="gone",instance="e"}', values: '1 1 stale'}
+      - {series: 'mesh_control_plane_up{job="mesh",namespace="updated",instance="f",pod_template_hash="1"}', values: '1 1 stale'}
+      - {series: 'mesh_control_plane_up{job="mesh",namespace="updated",instance="g",pod_template_hash="2"}', values: '_ _ 1x18'}
     promql_expr_test:
       - expr: count by (env, namespace) (ALERTS{alertstate="firing"})
         eval_time: 15m
         exp_samples:
           - {labels: '{env="down"}', value: 1}
           - {labels: '{env="silent"}', value: 1}
-          - {labels: '{namespace="gone"}', value: 1}
+          - {labels: '{env="gone"}', value: 1}
 
   - name: a sole deployment that can't be scraped has one alert
     interval: 1m
     input_series:
       - {series: 'mesh_control_plane_up{job="mesh",instance="a"}', values: '1 1 stale'}
-      - {series: 'up{job="mesh",instance="a"}', values: '1 1 0x18'}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertstate="firing"})', eval_time: 15m, exp_samples: [{labels: '{}', value: 1}]}
 

@@ -104,7 +104,7 @@ class MetricsTest extends HttpTest {
 
       assertThat(queries)
           .as(file)
-          .doesNotContainPattern("\\b(sum|min|max|avg|count|quantile) ?(by )?\\(");
+          .doesNotContainPattern("\\b(sum|min|max|avg|count|group|quantile) ?(by )?\\(");
       assertThat(names("(\\w+)", String.join(" ", names("without \\(([^)]*)", queries))))
           .as(file)
           .contains("instance", "pod", "node")
@@ -112,6 +112,8 @@ class MetricsTest extends HttpTest {
               "instance",
               "pod",
               "node",
+              "pod_template_hash",
+              "controller_revision_hash",
               "world",
               "rank",
               "state",
