@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,7 @@ class EmptyStoreTest {
   }
 
   @Test
+  @DisplayName("SY-8: a node with an empty store gives way when a host calls it")
   void theNodeGivesWayWhenTheHostCallsIt() {
     ActorSystem<Void> empty = nodes.node(port, MeshRoles.SYSTEM);
     Nodes.joinTo(Nodes.address(empty), empty);
@@ -58,6 +60,7 @@ class EmptyStoreTest {
   }
 
   @Test
+  @DisplayName("SY-8: a node with an empty store begins no mesh in the cluster of a host")
   void theNodeBeginsNoMeshInTheClusterOfTheHost() {
     ActorSystem<Void> empty = nodes.node(MeshRoles.SYSTEM);
     CompletableFuture<?> up = Mesh.get(empty).whenUp().exceptionally(ended -> null);
@@ -69,6 +72,7 @@ class EmptyStoreTest {
   }
 
   @Test
+  @DisplayName("SY-8: three empty stores leave no cluster that the right stores could join")
   void threeEmptyStoresLeaveNoClusterThatTheRightStoresCouldJoin(@TempDir Path stores) {
     List<ActorSystem<Void>> voters = Stream.generate(() -> nodes.voter(stores)).limit(3).toList();
     var call = new WaitingNode(Nodes.address(host), Optional.of("old"), Optional.of(true));

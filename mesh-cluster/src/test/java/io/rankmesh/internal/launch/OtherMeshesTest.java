@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class OtherMeshesTest {
@@ -29,12 +30,14 @@ class OtherMeshesTest {
   private static final WorldRecord WAITING = Records.waitingForHosts("train");
 
   @Test
+  @DisplayName("SY-8: an empty mesh gives way to every node of another mesh")
   void anEmptyMeshGivesWayToEveryNodeOfAnotherMesh() {
     assertThat(verdicts(node(Stance.DEFAULT, "own"), BUSY, IDLE, OF_OLDER_VERSION))
         .containsOnly(GIVE_WAY);
   }
 
   @Test
+  @DisplayName("SY-8: a world that a client has created meanwhile ends no rank of another mesh")
   void aWorldThatAClientHasCreatedMeanwhileEndsNoRankOfAnotherMesh() {
     assertThat(verdicts(node(Stance.DEFAULT, "own", WAITING), BUSY)).containsOnly(GIVE_WAY);
     assertThat(verdicts(node(Stance.DEFAULT, "own", RUNNING), BUSY)).containsOnly(IGNORE);
@@ -57,6 +60,7 @@ class OtherMeshesTest {
   }
 
   @Test
+  @DisplayName("SY-8: an explicit step ends the other mesh")
   void anExplicitStepEndsTheOtherMesh() {
     String restored = Restoration.meshId(new UUID(1, 2), /* source= */ "other");
 
