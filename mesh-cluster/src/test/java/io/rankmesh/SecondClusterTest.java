@@ -24,6 +24,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -67,6 +68,7 @@ class SecondClusterTest {
   }
 
   @Test
+  @DisplayName("SY-8: a second cluster gets no mesh until the first has stopped")
   void aSecondClusterGetsNoMeshUntilTheFirstHasStopped() {
     ActorSystem<Void> old = start(second, List.of(address(second)), MeshRoles.SYSTEM);
     get(Mesh.get(old).whenUp());
@@ -86,6 +88,7 @@ class SecondClusterTest {
   }
 
   @Test
+  @DisplayName("SY-8: the first seed begins no mesh beside a paused seed")
   void theFirstSeedBeginsNoMeshBesideAPausedSeed() throws IOException {
     ActorSystem<Void> node;
     // Like the port of a paused JVM, this one accepts connections, and nothing replies.
@@ -107,6 +110,30 @@ class SecondClusterTest {
     get(Mesh.get(start(first, bothSeeds(), MeshRoles.SYSTEM)).whenUp());
 
     assertThat(Cluster.get(looking).selfMember().status()).isEqualTo(MemberStatus.removed());
+  }
+
+  @Test
+  @DisplayName("SY-8: the smaller of two meshes gives way with all its nodes once the seeds meet")
+  void theSmallerOfTwoMeshesGivesWayWithAllItsNodesOnceTheSeedsMeet() {
+    ActorSystem<Void> small = start(first, bothSeeds(), MeshRoles.SYSTEM);
+    get(Mesh.get(small).whenUp());
+    // The second seed was absent so far. These nodes don't list the first, so they begin a mesh.
+    int third = ReservedPorts.next();
+    ActorSystem<Void> large = start(third, List.of(address(third)), MeshRoles.SYSTEM);
+    ActorSystem<Void> host = start(ReservedPorts.next(), List.of(address(first)), MeshRoles.HOST);
+    ActorSystem<Void> other = start(ReservedPorts.next(), List.of(address(third)), MeshRoles.HOST);
+    ActorSystem<Void> last = start(ReservedPorts.next(), List.of(address(third)), MeshRoles.HOST);
+    List.of(large, host, other, last).forEach(node -> get(Mesh.get(node).whenUp()));
+
+    ActorSystem<Void> seed = start(second, List.of(address(third)), MeshRoles.HOST);
+    get(Mesh.get(seed).whenUp());
+
+    get("the end of the first seed", small.getWhenTerminated());
+    get("the end of its host", host.getWhenTerminated());
+    assertThat(logged)
+        .filteredOn(it -> it.contains("The cluster of " + address(third) + " stays"))
+        .hasSize(2);
+    assertThat(List.of(large, other, last, seed)).allMatch(node -> Mesh.get(node).isReady());
   }
 
   private void awaitWarning(String text, int seed) {

@@ -98,11 +98,7 @@ public final class SeedGuard {
   public static CompletableFuture<Done> start(
       ActorSystem<?> system, Supplier<CompletableFuture<?>> ping) {
     Config config = system.settings().config();
-    List<String> seeds =
-        config.getStringList(DiscoverySettings.SEEDS).stream()
-            .map(seed -> AddressFromURIString.parse(seed).toString())
-            .distinct()
-            .toList();
+    List<String> seeds = seeds(system);
     if (DowningProviders.isOfMesh(config)
         || seeds.stream().allMatch(system.address().toString()::equals)) {
       return CompletableFuture.completedFuture(Done.getInstance());
@@ -110,6 +106,14 @@ public final class SeedGuard {
     SeedGuard guard = new SeedGuard(system, seeds, ping);
     system.systemActorOf(Timers.withTimers(guard::running), "mesh-seed-guard", MeshProps.AGENT);
     return guard.cleared.copy();
+  }
+
+  /** Returns the addresses of the configured seed nodes. */
+  static List<String> seeds(ActorSystem<?> system) {
+    return system.settings().config().getStringList(DiscoverySettings.SEEDS).stream()
+        .map(seed -> AddressFromURIString.parse(seed).toString())
+        .distinct()
+        .toList();
   }
 
   private Watched watch(String seed) {

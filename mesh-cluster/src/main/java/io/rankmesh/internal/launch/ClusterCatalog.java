@@ -1,5 +1,7 @@
 package io.rankmesh.internal.launch;
 
+import io.rankmesh.internal.discovery.Precedence;
+import io.rankmesh.internal.discovery.RivalClusters;
 import io.rankmesh.internal.downing.DowningActor;
 import io.rankmesh.internal.downing.LeaseAgent;
 import io.rankmesh.internal.downing.WaitingNode;
@@ -19,6 +21,8 @@ public final class ClusterCatalog implements MessageCatalog {
         LeaseAgent.class,
         ManualDowning.class,
         NodeRevisions.class,
+        Precedence.class,
+        RivalClusters.class,
         WaitingNode.class);
   }
 }

@@ -24,6 +24,7 @@ import io.rankmesh.agent.HostAgent;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodeSettings;
 import io.rankmesh.internal.concurrent.Lifetime;
+import io.rankmesh.internal.discovery.RivalClusters;
 import io.rankmesh.internal.discovery.SeedGuard;
 import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.downing.Leases;
@@ -61,6 +62,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,6 +81,7 @@ public final class MeshNode implements Extension {
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
   private final CompletableFuture<Done> admitted = new CompletableFuture<>();
   private final CompletableFuture<Done> seedsCleared;
+  private final Future<Done> gaveWay;
   private final Optional<ActorRef<HostMessage>> host;
   private final CompletableFuture<Done> hostStopped = new CompletableFuture<>();
   private final PreparedLeave leave;
@@ -130,6 +133,7 @@ public final class MeshNode implements Extension {
     NodeRevisions.start(system);
     ManualDowning.start(system);
     ContactList.start(system);
+    this.gaveWay = RivalClusters.start(system, whenUp());
     system.systemActorOf(
         Receptionist.create(controlPlane), NodeActors.RECEPTIONIST, MeshProps.AGENT);
     system.systemActorOf(memberListener(), "mesh-member-listener", MeshProps.AGENT);
@@ -308,6 +312,7 @@ public final class MeshNode implements Extension {
                 && isDone(whenCaughtUp())
                 && services.values().stream().allMatch(MeshNode::isDone));
     return hasBeenReady
+        && !gaveWay.isDone()
         && CoordinatedShutdown.get(system).getShutdownReason().isEmpty()
         && !Lifetime.get(system).isEnding();
   }
