@@ -152,7 +152,7 @@ class EventStreamTest extends HttpTest {
   }
 
   @Nested
-  @MeshTest(settings = {"mesh.http.address = 0", "mesh.http.event-buffer = 1"})
+  @MeshTest(settings = {"mesh.http.address = 0", "mesh.http.event-buffer = 1B"})
   class WithTinyBuffer extends HttpTest {
     WithTinyBuffer(TestMesh mesh) {
       super(mesh);
