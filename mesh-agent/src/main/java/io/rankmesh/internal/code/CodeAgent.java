@@ -119,7 +119,21 @@ public final class CodeAgent {
     return adapters.around(
         Behaviors.setup(context ->
             Behaviors.withTimers(timers ->
-                new CodeAgent(context, adapters, timers, settings, clock, keepers).running())));
+                new CodeAgent(context, adapters, timers, settings, clock, keepers).starting())));
+  }
+
+  private Behavior<Command> starting() {
+    try {
+      ContentStore.deleteAbandonedCopies(settings.cache());
+    } catch (IOException e) {
+      context
+          .getLog()
+          .warn(
+              "can't look for the files of crashed hosts in {}: {}",
+              settings.cache(),
+              e.toString());
+    }
+    return running();
   }
 
   private Behavior<Command> running() {

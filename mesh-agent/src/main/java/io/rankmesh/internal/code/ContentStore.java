@@ -79,8 +79,7 @@ public final class ContentStore implements AutoCloseable {
 
   /**
    * Opens the first store below {@code parent} that no process uses. No other machine may use that
-   * directory. Deletes partial jars, and the copies in each {@link RankDirectory} of a host that
-   * has crashed.
+   * directory. Deletes partial jars.
    *
    * @param maxBytes maximum size of all jars. They also leave at least as much of the disk free as
    *     they take.
@@ -89,13 +88,31 @@ public final class ContentStore implements AutoCloseable {
   public static ContentStore open(Path parent, long maxBytes, InstantSource clock)
       throws IOException {
     ContentStore store = new ContentStore(parent, maxBytes, clock);
-    store.endingIn(PART).forEach(ProgramFiles::delete);
-    store.endingIn(RankDirectory.RECEIPT).forEach(RankDirectory::deleteCopiesOf);
+    store
+        .locked(() -> PrivateDirectory.list(store.directory, "*" + PART))
+        .forEach(ProgramFiles::delete);
     return store;
   }
 
-  private List<Path> endingIn(String suffix) throws IOException {
-    return locked(() -> PrivateDirectory.list(directory, "*" + suffix));
+  /**
+   * Deletes the copies in each {@link RankDirectory} of the hosts that have crashed. Creates no
+   * store.
+   */
+  static void deleteAbandonedCopies(Path parent) throws IOException {
+    if (!PrivateDirectory.isPrivate(parent)) {
+      return;
+    }
+    String receipts = "*" + RankDirectory.RECEIPT;
+    for (Path store : PrivateDirectory.list(parent, "*")) {
+      if (PrivateDirectory.isPrivate(store) && !PrivateDirectory.list(store, receipts).isEmpty()) {
+        Optional<PrivateDirectory.Lock> abandoned = PrivateDirectory.claim(store);
+        if (abandoned.isPresent()) {
+          try (var _ = abandoned.get()) {
+            PrivateDirectory.list(store, receipts).forEach(RankDirectory::deleteCopiesOf);
+          }
+        }
+      }
+    }
   }
 
   /** Runs an operation in a directory that exists and belongs to this store. */

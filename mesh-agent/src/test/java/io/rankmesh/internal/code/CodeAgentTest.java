@@ -8,6 +8,7 @@ import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.CodeJar;
+import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.internal.protocol.CodeMessage;
 import io.rankmesh.internal.protocol.CodeMessage.Keep;
 import io.rankmesh.internal.protocol.CodeMessage.Kept;
@@ -17,16 +18,20 @@ import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
@@ -80,6 +85,37 @@ class CodeAgentTest {
   @AfterEach
   void stopAgents() {
     agents.forEach(agent -> kit.stop(agent, Waiting.LIMIT));
+  }
+
+  @Test
+  @DisplayName("HA-42: a host that starts deletes the copies of crashed hosts, and nothing else")
+  void deletesTheCopiesOfCrashedHostsWhenItStarts() throws IOException {
+    Path cache = directory.resolve("cache" + (agents.size() + 1));
+    try (ContentStore running = ContentStore.open(cache, 2 * BYTES, InstantSource.system())) {
+      Path ofRunning = rankDirectory(running);
+      Path ofCrashed;
+      try (ContentStore crashed = ContentStore.open(cache, 2 * BYTES, InstantSource.system())) {
+        ofCrashed = rankDirectory(crashed);
+      }
+      Path result = Files.createFile(ofCrashed.resolve("model.txt"));
+
+      settle(agent().narrow());
+
+      assertThat(PrivateDirectory.list(ofCrashed, "*")).containsExactly(result);
+      assertThat(cache.resolve("1")).isDirectoryNotContaining("glob:**/*.copies");
+      assertThat(ofRunning.resolve(jar.name())).exists();
+    }
+  }
+
+  private Path rankDirectory(ContentStore store) throws IOException {
+    store.add(jar, file, Set.of());
+    return RankDirectory.create(
+            new ProcIncarnation(ProcId.parse("train[0]"), 1),
+            List.of(jar),
+            List.of(store.find(jar).orElseThrow()),
+            List.of(directory.resolve("ranks")),
+            Instant.parse("2027-01-01T00:00:00Z"))
+        .path();
   }
 
   /** Starts the agent of a node on another machine. */

@@ -126,20 +126,6 @@ class ContentStoreTest {
     assertThat(part).doesNotExist();
   }
 
-  @Test
-  @DisplayName(
-      "HA-42: after a crash, the next host deletes a program's copies, and not its results")
-  void deletesTheCopiesOfProgramsAfterACrash() throws IOException {
-    Path run = runningProgram();
-    Path result = Files.writeString(run.resolve("model.txt"), "weights");
-    store.close();
-
-    store = openStore();
-
-    assertThat(PrivateDirectory.list(run, "*")).containsExactly(result);
-    assertThat(directory.resolve("code/0")).isDirectoryNotContaining("glob:**/*.copies");
-  }
-
   private Path runningProgram() throws IOException {
     CodeJar file = add('a', 10);
     return RankDirectory.create(
