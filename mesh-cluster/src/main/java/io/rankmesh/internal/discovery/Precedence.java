@@ -35,6 +35,11 @@ public final class Precedence {
     Standing {
       members = List.copyOf(members);
     }
+
+    /** Returns false while the cluster's resolver may still down it. */
+    boolean settled() {
+      return size == members.size();
+    }
   }
 
   /** The cluster of {@code loser} must give way. */
@@ -49,10 +54,11 @@ public final class Precedence {
 
   /**
    * Returns which cluster gives way. Empty if they share a node: they are then two views of one
-   * cluster, and a matter for its split brain resolver.
+   * cluster, and a matter for its split brain resolver. Empty also until both are settled, or the
+   * winner could be downed too.
    */
   Optional<Verdict> judge(Standing own, Standing other) {
-    if (!Collections.disjoint(own.members, other.members)) {
+    if (!own.settled() || !other.settled() || !Collections.disjoint(own.members, other.members)) {
       return Optional.empty();
     }
     return Optional.of(

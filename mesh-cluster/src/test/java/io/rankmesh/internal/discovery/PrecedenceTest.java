@@ -7,6 +7,7 @@ import io.rankmesh.internal.discovery.Precedence.Verdict;
 import io.rankmesh.protocol.host.ClusterNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -57,10 +58,21 @@ class PrecedenceTest {
   @Test
   void twoViewsOfOneClusterAreLeftToItsResolver() {
     long shared = 3;
-    var own = new Standing(A, List.of(A.uid(), shared), /* size= */ 1, OLD);
+    var own = new Standing(A, List.of(A.uid(), shared), /* size= */ 2, OLD);
     var other = new Standing(B, List.of(B.uid(), shared), /* size= */ 2, YOUNG);
 
     assertThat(new Precedence().judge(own, other)).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SY-8: no cluster gives way to one that its resolver may still down")
+  void aVerdictWaitsWhileANodeIsUnreachable() {
+    long crashed = 3;
+    var undecided = new Standing(B, List.of(B.uid(), crashed), /* size= */ 1, OLD);
+    Standing restarted = cluster(A, /* size= */ 1, YOUNG);
+
+    assertThat(new Precedence().judge(restarted, undecided)).isEmpty();
+    assertThat(new Precedence().judge(undecided, restarted)).isEmpty();
   }
 
   private static Verdict verdict(Standing own, Standing other) {
@@ -68,6 +80,8 @@ class PrecedenceTest {
   }
 
   private static Standing cluster(ClusterNode representative, int size, Duration age) {
-    return new Standing(representative, List.of(representative.uid()), size, age);
+    List<Long> members =
+        LongStream.range(0, size).mapToObj(i -> representative.uid() + 100 * i).toList();
+    return new Standing(representative, members, size, age);
   }
 }
