@@ -115,7 +115,7 @@ final class OtherMeshes {
   boolean replaces(Optional<String> mesh, Optional<String> other) {
     return replacesAll()
         || mesh.filter(Restoration::isRestored)
-            .filter(own -> other.stream().allMatch(it -> Restoration.isRestoredFrom(own, it)))
+            .filter(own -> other.stream().allMatch(it -> Restoration.succeeds(own, it)))
             .isPresent();
   }
 

@@ -172,10 +172,10 @@ public final class Backups {
     }
     long newest =
         buckets.stream().mapToLong(it -> it.version().epoch().value()).max().orElseThrow();
-    String mesh = Restoration.meshId(UUID.randomUUID(), buckets.getFirst().mesh());
+    Epoch epoch = new Epoch(Math.max(newest + 1, now.toEpochMilli()));
+    String mesh = Restoration.meshId(UUID.randomUUID(), buckets.getFirst().mesh(), epoch);
     PrivateDirectory.create(store);
     copyCode(jars, store);
-    Epoch epoch = new Epoch(Math.max(newest + 1, now.toEpochMilli()));
     for (Map.Entry<String, byte[]> file : files(mesh, epoch, nodes, records).entrySet()) {
       StoreDirectory.replace(store.resolve(file.getKey()), ByteBuffer.wrap(file.getValue()));
       StoreDirectory.force(store);

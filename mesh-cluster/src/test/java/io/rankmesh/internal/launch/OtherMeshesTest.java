@@ -62,7 +62,7 @@ class OtherMeshesTest {
   @Test
   @DisplayName("SY-8: an explicit step ends the other mesh")
   void anExplicitStepEndsTheOtherMesh() {
-    String restored = Restoration.meshId(new UUID(1, 2), /* source= */ "other");
+    String restored = Restoration.meshId(new UUID(1, 2), /* source= */ "other", new Epoch(1));
 
     assertThat(verdicts(node(Stance.REPLACES, "own"), BUSY, IDLE)).containsOnly(DISMISS);
     assertThat(verdicts(node(Stance.DEFAULT, restored), BUSY, IDLE)).containsOnly(DISMISS);
@@ -70,13 +70,24 @@ class OtherMeshesTest {
 
   @Test
   void aRestoredMeshEndsOnlyTheMeshThatItWasRestoredFrom() {
-    String first = Restoration.meshId(new UUID(1, 2), /* source= */ "staging");
-    String second = Restoration.meshId(new UUID(3, 4), /* source= */ first);
+    String first = Restoration.meshId(new UUID(1, 2), /* source= */ "staging", new Epoch(1));
+    String second = Restoration.meshId(new UUID(3, 4), /* source= */ first, new Epoch(2));
 
     assertThat(verdicts(node(Stance.DEFAULT, first), BUSY, IDLE)).containsOnly(GIVE_WAY);
     assertThat(verdicts(node(Stance.DEFAULT, second), host(first, /* hasRanks= */ true)))
         .containsOnly(DISMISS);
     assertThat(verdicts(node(Stance.DEFAULT, first), host(second, /* hasRanks= */ true)))
+        .containsOnly(GIVE_WAY);
+  }
+
+  @Test
+  void ofTwoRestoresOfOneBackupTheLaterEndsTheEarlier() {
+    String earlier = Restoration.meshId(new UUID(1, 2), /* source= */ "lost", new Epoch(9));
+    String later = Restoration.meshId(new UUID(3, 4), /* source= */ "lost", new Epoch(10));
+
+    assertThat(verdicts(node(Stance.DEFAULT, later), host(earlier, /* hasRanks= */ true)))
+        .containsOnly(DISMISS);
+    assertThat(verdicts(node(Stance.DEFAULT, earlier), host(later, /* hasRanks= */ true)))
         .containsOnly(GIVE_WAY);
   }
 

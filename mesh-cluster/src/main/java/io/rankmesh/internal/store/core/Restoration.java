@@ -1,12 +1,15 @@
 package io.rankmesh.internal.store.core;
 
 import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.topology.WorldUid;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Decides which worlds a mesh keeps when it is restored from a backup or a store, and converts
@@ -14,27 +17,38 @@ import java.util.UUID;
  * the ranks there have stopped.
  */
 public final class Restoration {
-  private static final String RESTORED = "-restored-from-";
+  private static final Pattern RESTORED =
+      Pattern.compile(".+-restored-(?<epoch>\\d{1,18})-from-(?<original>.+)");
 
   private Restoration() {}
 
   /**
-   * Returns the id of a restored mesh. All its nodes learn the id, and thus which mesh it replaces.
+   * Returns the id of a restored mesh. All its nodes learn the id, and thus which meshes it
+   * succeeds.
    */
-  public static String meshId(UUID random, String source) {
-    return random + RESTORED + withoutSource(source);
+  public static String meshId(UUID random, String source, Epoch epoch) {
+    return random + "-restored-" + epoch.value() + "-from-" + original(source);
   }
 
-  private static String withoutSource(String mesh) {
-    return mesh.split(RESTORED, 2)[0];
-  }
-
-  public static boolean isRestoredFrom(String mesh, String source) {
-    return mesh.endsWith(RESTORED + withoutSource(source));
+  /**
+   * Returns whether a mesh was restored from another, or from the same original at a later time.
+   */
+  public static boolean succeeds(String mesh, String other) {
+    return original(mesh).equals(original(other)) && restoredAt(mesh) > restoredAt(other);
   }
 
   public static boolean isRestored(String mesh) {
-    return mesh.contains(RESTORED);
+    return RESTORED.matcher(mesh).matches();
+  }
+
+  private static String original(String mesh) {
+    Matcher id = RESTORED.matcher(mesh);
+    return id.matches() ? id.group("original") : mesh;
+  }
+
+  private static long restoredAt(String mesh) {
+    Matcher id = RESTORED.matcher(mesh);
+    return id.matches() ? Long.parseLong(id.group("epoch")) : Long.MIN_VALUE;
   }
 
   /**
