@@ -7,7 +7,7 @@ groups:
         # The nodes say so, or all nodes of a mesh have gone silent within the last day, or no mesh has reported at all.
         # Kubernetes gives each revision of a pod another hash, which makes no other deployment.
         expr: >-
-          max without (instance, pod, node) (mesh_control_plane_up) < 1
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash) (mesh_control_plane_up) < 1
           or group without (instance, pod, node, pod_template_hash, controller_revision_hash) (last_over_time(mesh_control_plane_up[1d]))
           unless group without (instance, pod, node, pod_template_hash, controller_revision_hash) (mesh_control_plane_up)
           or on () absent(mesh_control_plane_up)

@@ -37,6 +37,7 @@ tests:
       - {series: 'mesh_control_plane_up{job="mesh",env="gone",instance="e"}', values: '1 1 stale'}
       - {series: 'mesh_control_plane_up{job="mesh",namespace="updated",instance="f",pod_template_hash="1"}', values: '1 1 stale'}
       - {series: 'mesh_control_plane_up{job="mesh",namespace="updated",instance="g",pod_template_hash="2"}', values: '_ _ 1x18'}
+      - {series: 'mesh_control_plane_up{job="mesh",namespace="updated",instance="h",pod_template_hash="3"}', values: '_ _ 0x18'}
     promql_expr_test:
       - expr: count by (env, namespace) (ALERTS{alertstate="firing"})
         eval_time: 15m
