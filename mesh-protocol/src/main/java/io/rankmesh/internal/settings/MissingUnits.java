@@ -1,6 +1,8 @@
 package io.rankmesh.internal.settings;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
 import java.util.List;
@@ -24,6 +26,18 @@ public final class MissingUnits {
   private static final Set<String> AUTO_WITHOUT_UNIT =
       Set.of("mesh.port-range", "mesh.tls", "mesh.host.accept-code");
 
+  private static final String REFERENCE = "reference.conf";
+
+  /**
+   * Read on first use, which most starts don't need. The library's own loaders would cache the
+   * system properties, which the application of {@code mesh run} may still set.
+   */
+  private static final class Defaults {
+    static final Config ALL =
+        ConfigFactory.parseResources(MissingUnits.class.getClassLoader(), REFERENCE)
+            .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+  }
+
   private MissingUnits() {}
 
   /**
@@ -40,11 +54,11 @@ public final class MissingUnits {
 
   /** Returns a message for each such setting, with the place where it was set. */
   static List<String> in(Config config) {
-    Config reference = UnknownSettings.reference(MissingUnits.class.getClassLoader());
     return config.withOnlyPath("mesh").entrySet().stream()
+        .filter(setting -> !REFERENCE.equals(setting.getValue().origin().resource()))
         .filter(setting -> NUMBER.matcher(text(setting.getValue())).matches())
         .flatMap(setting ->
-            example(reference, setting.getKey()).map(good -> message(setting, good)).stream())
+            example(Defaults.ALL, setting.getKey()).map(good -> message(setting, good)).stream())
         .sorted()
         .toList();
   }

@@ -26,14 +26,10 @@ public final class UnknownSettings {
 
   /** Reads the {@code reference.conf} files of a class loader, without system properties. */
   public UnknownSettings(ClassLoader loader) {
-    this.reference = reference(loader);
-  }
-
-  /** Returns the defaults of the mesh's settings. */
-  static Config reference(ClassLoader loader) {
-    return ConfigFactory.defaultReferenceUnresolved(loader)
-        .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true))
-        .withOnlyPath(ROOT);
+    this.reference =
+        ConfigFactory.defaultReferenceUnresolved(loader)
+            .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true))
+            .withOnlyPath(ROOT);
   }
 
   /**
