@@ -23,8 +23,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Nodes and commands of a version that can't work with the others. */
 @Tag("faults")
 class OtherProtocolIT {
+  /** A refused node asks its seed for its version within one phase of its shutdown. */
   private static final Installation OTHER =
-      Installation.current().with("mesh.release=9.9.0", "mesh.protocol=99");
+      Installation.current()
+          .with(
+              "mesh.release=9.9.0",
+              "mesh.protocol=99",
+              "akka.coordinated-shutdown.default-phase-timeout=1m");
+
   @AutoClose private static RunningMesh mesh;
 
   @TempDir private Path directory;

@@ -23,9 +23,6 @@ public final class NodeTermination {
   private static final String ACTOR_STOP_TIMEOUT =
       "akka.coordinated-shutdown.phases.actor-system-terminate.timeout";
 
-  /** Maximum time until a node that has refused this one replies with its version. */
-  private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(2);
-
   private static final Map<CoordinatedShutdown.Reason, String> REASONS =
       Map.of(
           CoordinatedShutdown.clusterLeavingReason(),
@@ -33,8 +30,8 @@ public final class NodeTermination {
           CoordinatedShutdown.clusterJoinUnsuccessfulReason(),
           "its node could not join the cluster in time",
           CoordinatedShutdown.incompatibleConfigurationDetectedReason(),
-          "the cluster refused its node because their akka.cluster settings differ; see its log or"
-              + " that of its seed, and pass the cluster's settings with --config");
+          "the cluster refused its node because their akka.cluster settings or Rankmesh protocols differ; see its log or"
+              + " that of its seed, and pass the cluster's settings with --config, or install its version");
 
   /** The node may not take part in the mesh. */
   record Refused(String text) implements CoordinatedShutdown.Reason {}
@@ -99,7 +96,7 @@ public final class NodeTermination {
   private CompletableFuture<Done> findConflict() {
     List<CompletableFuture<Void>> replies =
         seeds.stream()
-            .map(seed -> MeshVersion.conflict(system, seed, VERSION_TIMEOUT))
+            .map(seed -> MeshVersion.conflict(system, seed, phaseTimeout(system)))
             .map(reply -> reply.thenAccept(found -> conflict = found.or(() -> conflict)))
             .toList();
     return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
