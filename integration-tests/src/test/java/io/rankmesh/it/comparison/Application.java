@@ -51,6 +51,11 @@ abstract class Application {
 
   abstract CompletableFuture<Done> ask(Writer writer, String value);
 
+  /** Returns whether a backlog waits inside the actor, and not in its mailbox. */
+  boolean buffers(Kind kind) {
+    return kind.isPersistent() || kind.needsStopMessage();
+  }
+
   /** Begins to restart both writers of a kind. */
   abstract void restart(Kind kind);
 

@@ -49,7 +49,7 @@ final class Load {
   /** Waits until each writer has buffered all of its writes, or is blocked in the first. */
   void awaitBacklog() {
     sent.forEach((writer, values) -> {
-      List<String> expected = writer.kind().buffers() ? values : values.subList(0, 1);
+      List<String> expected = application.buffers(writer.kind()) ? values : values.subList(0, 1);
       Waiting.until(
           "the backlog of " + writer,
           () -> application.observer(writer).taken.containsAll(expected));

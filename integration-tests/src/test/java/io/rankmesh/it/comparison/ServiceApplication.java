@@ -50,6 +50,12 @@ final class ServiceApplication extends Application {
         .one();
   }
 
+  /** PA-33: the backlog of a persistent member stays in its mailbox, where nothing loses it. */
+  @Override
+  boolean buffers(Kind kind) {
+    return kind.needsStopMessage();
+  }
+
   @Override
   void restart(Kind kind) {
     Mesh.get(sender()).admin().restart(SliceName.parse(kind.name()));

@@ -62,7 +62,7 @@ final class ShardedApplication extends Application {
   /** Sharding does not tell when it stops an entity, and one that is blocked can't tell either. */
   @Override
   boolean areStopping(Kind kind, int count) {
-    return !kind.buffers()
+    return !buffers(kind)
         || Stream.of(0, 1).filter(rank -> observer(new Writer(kind, rank)).isStopping).count()
             >= count;
   }

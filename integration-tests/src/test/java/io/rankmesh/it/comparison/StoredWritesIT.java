@@ -7,7 +7,7 @@ import io.rankmesh.testing.Waiting;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.ToLongFunction;
+import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,10 +31,11 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StoredWritesIT {
-  private static final ToLongFunction<Kind> NOTHING = kind -> 0;
+  private static final ToLongBiFunction<Application, Kind> NOTHING = (application, kind) -> 0;
 
   /** Each of the two writers has a batch behind the bad message. */
-  private static final ToLongFunction<Kind> BUFFERED = kind -> kind.buffers() ? 2 * Load.BATCH : 0;
+  private static final ToLongBiFunction<Application, Kind> BUFFERED =
+      (application, kind) -> application.buffers(kind) ? 2 * Load.BATCH : 0;
 
   private final Application service = new ServiceApplication();
   private final Application sharding = new ShardedApplication();
@@ -112,19 +113,19 @@ class StoredWritesIT {
     }
   }
 
-  private void assertLoses(ToLongFunction<Kind> certain, Event event) {
+  private void assertLoses(ToLongBiFunction<Application, Kind> certain, Event event) {
     assertThat(run(sharding, event).losses().entrySet())
         .as("the writes that Sharding has lost")
-        .allMatch(lost -> lost.getValue() >= certain.applyAsLong(lost.getKey()));
+        .allMatch(lost -> lost.getValue() >= certain.applyAsLong(sharding, lost.getKey()));
     assertServiceLoses(certain, event);
   }
 
-  private void assertServiceLoses(ToLongFunction<Kind> certain, Event event) {
+  private void assertServiceLoses(ToLongBiFunction<Application, Kind> certain, Event event) {
     Load load = run(service, event);
 
     assertThat(load.losses().entrySet())
         .as("the writes that the service has lost")
-        .allMatch(lost -> lost.getValue() <= certain.applyAsLong(lost.getKey()));
+        .allMatch(lost -> lost.getValue() <= certain.applyAsLong(service, lost.getKey()));
     Set<String> stored = new HashSet<>();
     assertThat(Database.values().stream().filter(value -> !stored.add(value)))
         .as("stored twice")

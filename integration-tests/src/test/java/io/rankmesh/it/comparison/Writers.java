@@ -36,9 +36,8 @@ final class Writers {
     SUPERVISED,
     SUPERVISED_WITH_BACKOFF;
 
-    /** Returns whether a backlog waits inside the actor, and not in its mailbox. */
-    boolean buffers() {
-      return this == EVENT_SOURCED || this == DURABLE_STATE || needsStopMessage();
+    boolean isPersistent() {
+      return this == EVENT_SOURCED || this == DURABLE_STATE;
     }
 
     boolean needsStopMessage() {
