@@ -23,13 +23,13 @@ public final class PekkoEdition {
   private static final String PEKKO_JDBC = "1.1.1";
 
   /**
-   * The release whose BOM and test kit the build uses, because some Maven mirrors lack those of
-   * {@link #PEKKO}. Neither is in the distribution.
+   * The release against which the libraries are compiled and tested, because some Maven mirrors
+   * lack the BOM and the test kit of {@link #PEKKO}. The command contains {@link #PEKKO}.
    */
-  private static final String PEKKO_BOM = "1.7.0";
+  private static final String PEKKO_BOM = "1.6.0";
 
   /**
-   * The modules that the build raises above that BOM, besides those that its POM manages itself.
+   * The modules that the command raises above that BOM, besides those that its POM manages itself.
    */
   private static final String RAISED =
       Stream.of(
@@ -82,6 +82,10 @@ public final class PekkoEdition {
           new Rule(
               "(?s)(akka-bom_\\$\\{scala.binary.version}</artifactId>\\s*<version>)[^<]+(.*?</dependency>\\n)",
               "$1" + PEKKO_BOM + "$2" + Matcher.quoteReplacement(RAISED)),
+          new Rule("(?s)(<mesh.test.jvm>.*?<akka\\.version>)[^<]+", "$1" + PEKKO_BOM),
+          new Rule(
+              "<mesh.module>io.rankmesh.cli</mesh.module>",
+              "$0<akka.version>" + PEKKO + "</akka.version>"),
           new Rule("<mesh.test.jvm>", "$0-Dpekko.fail-mixed-versions=off "),
           new Rule("(<akka-http\\.version>)[^<]+", "$1" + PEKKO_HTTP),
           new Rule("(<akka-management\\.version>)[^<]+", "$1" + PEKKO_MANAGEMENT),
