@@ -48,7 +48,8 @@ final class CycleCheck extends ObjectOutputStream {
   }
 
   @Override
-  protected @Nullable Object replaceObject(Object value) throws IOException {
+  protected @Nullable Object replaceObject(Object original) throws IOException {
+    Object value = Views.copyIfView(original);
     if (!isCreatedLast(value)) {
       boolean isLeaf = value instanceof String || Primitive.ofArray(value).isPresent();
       return value instanceof Serializable && !isLeaf ? value : null;

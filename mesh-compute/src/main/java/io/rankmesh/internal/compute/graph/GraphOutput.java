@@ -12,8 +12,10 @@ import java.lang.invoke.SerializedLambda;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -24,8 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ObjectOutputStream that also writes records, optionals and paths, although they are not {@link
- * Serializable}.
+ * An ObjectOutputStream that also writes records, optionals, paths, {@link Views} and statistics,
+ * although they are not {@link Serializable}.
  */
 sealed class GraphOutput extends ObjectOutputStream permits Digests.Canonical {
   /**
@@ -119,8 +121,9 @@ sealed class GraphOutput extends ObjectOutputStream permits Digests.Canonical {
   }
 
   @Override
-  protected Object replaceObject(Object value) throws IOException {
-    observer.accept(value);
+  protected Object replaceObject(Object original) throws IOException {
+    observer.accept(original);
+    Object value = Views.copyIfView(original);
     if (value instanceof SerializedLambda lambda) {
       capturingClasses.add(lambda.getCapturingClass().replace('/', '.'));
     }
@@ -142,7 +145,8 @@ sealed class GraphOutput extends ObjectOutputStream permits Digests.Canonical {
         && path.getFileSystem().equals(FileSystems.getDefault())) {
       return new SerializedPath(path.toString());
     }
-    throw new NotSerializableException(refusal(value.getClass()));
+    return SerializedStatistics.of(value)
+        .orElseThrow(() -> new NotSerializableException(refusal(value.getClass())));
   }
 
   private String refusal(Class<?> type) {
@@ -152,6 +156,12 @@ sealed class GraphOutput extends ObjectOutputStream permits Digests.Canonical {
     }
     if (type.getName().equals("kotlin.Unit")) {
       return "kotlin.Unit; return a value, or use Compute.execute for a function without one";
+    }
+    if (isOfJdk(type)
+        || Collection.class.isAssignableFrom(type)
+        || Map.class.isAssignableFrom(type)) {
+      return type.getName()
+          + "; copy its content into a list, a map, an array or a record of your own, or create it on the rank, such as with a RankLocal";
     }
     String remedy =
         capturingClasses.contains(type.getName())
