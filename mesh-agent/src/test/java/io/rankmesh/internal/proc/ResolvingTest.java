@@ -273,9 +273,9 @@ class ResolvingTest {
   @ParameterizedTest
   @DisplayName(
       "RT-4: a message over a limit is returned until those that wait for the address have left")
-  @CsvSource({"queue, 1", "queue-bytes, 1024"})
-  void waitingMessagesAreLimited(String limit, int value) {
-    try (TestNode limited = new TestNode("mesh.link.advanced.%s = %d".formatted(limit, value))) {
+  @CsvSource({"queue, 1", "queue-bytes, 1024B"})
+  void waitingMessagesAreLimited(String limit, String value) {
+    try (TestNode limited = new TestNode("mesh.link.advanced.%s = %s".formatted(limit, value))) {
       NodeProc sender = limited.proc(world + "[2]");
       ProcClient client = sender.client();
       String large = "x".repeat(2000);

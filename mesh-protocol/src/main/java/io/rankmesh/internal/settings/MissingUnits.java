@@ -56,11 +56,15 @@ public final class MissingUnits {
   static List<String> in(Config config) {
     return config.withOnlyPath("mesh").entrySet().stream()
         .filter(setting -> !REFERENCE.equals(setting.getValue().origin().resource()))
-        .filter(setting -> NUMBER.matcher(text(setting.getValue())).matches())
+        .filter(setting -> isBareNumber(text(setting.getValue())))
         .flatMap(setting ->
             example(Defaults.ALL, setting.getKey()).map(good -> message(setting, good)).stream())
         .sorted()
         .toList();
+  }
+
+  static boolean isBareNumber(String text) {
+    return NUMBER.matcher(text.strip()).matches();
   }
 
   /** Returns a value that the setting accepts, if it is a duration or size. */

@@ -59,7 +59,17 @@ public final class Settings {
     return text(key).equals("auto") ? Timeouts.limited(derived) : positiveDuration(key);
   }
 
+  /**
+   * Catches what {@link MissingUnits} can't see, because another reference.conf hides the default.
+   */
+  private void requireUnit(String key) {
+    if (path.startsWith("mesh") && MissingUnits.isBareNumber(text(key))) {
+      throw new IllegalArgumentException("%s.%s = %s needs a unit".formatted(path, key, text(key)));
+    }
+  }
+
   private Duration limited(String key) {
+    requireUnit(key);
     return checked(
         key, section::getDuration, value -> Timeouts.limited(value).equals(value), "at most 10 d");
   }
@@ -72,6 +82,7 @@ public final class Settings {
 
   /** Returns a size in bytes in {@code min..max}. The setting has a unit, such as 64 MiB. */
   public long bytes(String key, long min, long max) {
+    requireUnit(key);
     return checked(
         key,
         section::getBytes,
