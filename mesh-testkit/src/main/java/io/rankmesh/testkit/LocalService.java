@@ -21,6 +21,7 @@ import io.rankmesh.agent.ProcAgent;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.host.service.Preparations;
 import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSettings;
@@ -96,6 +97,7 @@ final class LocalService<M> {
   LocalService(ActorTestKit kit, IntFunction<ServiceSpec<M>> specOfRank) {
     UnsupportedSettings.check(kit.system().settings().config());
     this.system = kit.system();
+    Router.get(system).copyLocalMessages();
     this.specOfRank = specOfRank;
     this.spec = specOfRank.apply(0);
     this.controlPlane =

@@ -29,7 +29,8 @@ import java.util.stream.IntStream;
 
 /**
  * Serialized messages for many receivers, ready to be sent as one envelope for each. Receivers on
- * this node get the message object itself, unless it has had to wait.
+ * this node get the message object itself, unless it has had to wait, or the node {@linkplain
+ * Router#copiesLocalMessages copies local messages}.
  */
 public final class Cast {
   private final Router router;
@@ -99,10 +100,12 @@ public final class Cast {
 
   private void add(Object message, Payload payload) {
     payloadBytes += payload.size();
-    messages.add(
-        new Message(
-            MessageBody.serialized(message.getClass(), payload, same -> message),
-            router.body(message.getClass(), payload)));
+    MessageBody copy = router.body(message.getClass(), payload);
+    MessageBody here =
+        router.copiesLocalMessages()
+            ? copy
+            : MessageBody.serialized(message.getClass(), payload, same -> message);
+    messages.add(new Message(here, copy));
   }
 
   /** Returns the class of the first receiver's message. */

@@ -7,6 +7,7 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.internal.telemetry.service.ServiceTelemetry;
 import io.rankmesh.internal.wire.PayloadCodec;
@@ -36,12 +37,15 @@ public final class Router implements Extension {
   private final OpenRequests requests;
   private final ServiceTelemetry telemetry;
   private final Outbox outbox = new Outbox(this);
+  private volatile boolean copiesLocalMessages;
 
   private Router(ActorSystem<?> system) {
     Trace.findApiIn(system.dynamicAccess().classLoader());
     this.links = Links.get(system);
     this.codec = new PayloadCodec(system);
     this.reader = payload -> codec.decode(payload, Object.class);
+    this.copiesLocalMessages =
+        Settings.at(system.settings().config(), "mesh.link").flag("copy-local-messages");
     this.telemetry = ServiceTelemetry.get(system);
     this.replies = new ReplyRefs(system);
     this.requests = new OpenRequests(this, replies);
@@ -74,6 +78,18 @@ public final class Router implements Extension {
   /** Returns the requests that actors on this node have received. */
   public OpenRequests requests() {
     return requests;
+  }
+
+  /** Returns whether receivers on this node get a deserialized copy, as those on others do. */
+  public boolean copiesLocalMessages() {
+    return copiesLocalMessages;
+  }
+
+  /**
+   * Turns on {@code mesh.link.copy-local-messages}, in an ActorSystem that a test has configured.
+   */
+  public void copyLocalMessages() {
+    copiesLocalMessages = true;
   }
 
   /**

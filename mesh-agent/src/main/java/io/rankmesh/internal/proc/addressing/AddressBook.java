@@ -119,7 +119,7 @@ public final class AddressBook {
    */
   MessageBody body(Target to, Object message) {
     boolean isHere =
-        to.incarnation() != Target.ANY_INCARNATION
+        (to.incarnation() != Target.ANY_INCARNATION && !router.copiesLocalMessages())
             || to.port().owner().owner().equals(CONTROL_PLANE.owner().owner());
     return isHere ? MessageBody.of(message) : router.serialize(message);
   }
