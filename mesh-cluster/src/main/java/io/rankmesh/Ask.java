@@ -27,8 +27,8 @@ import java.util.function.Function;
  * Immutable.
  *
  * <p>An ask waits for each member until it replies, it terminates, or the timeout expires. Failed
- * members do not fail a {@link Gathered} or {@link Reduced} result: it contains the reason for each
- * of them, starting with the root cause.
+ * members do not fail the future of a {@link Gathered} or {@link Reduced} result, which has the
+ * reason for each of them. {@link Gathered#valuesOrThrow} and {@link Reduced#value} then throw.
  *
  * <p>The timeout starts when the request is sent, and includes the transfer of the request and of
  * the replies. A member skips a request that has too little of its {@linkplain #withTimeout
@@ -173,7 +173,7 @@ public final class Ask<R> {
 
   /**
    * Passes each reply or failure to the consumer as it arrives, in any order. Completes after the
-   * last one.
+   * last one, even if ranks have failed, so the consumer must handle each {@link Reply.Failure}.
    *
    * @param consumer called with one reply at a time
    * @return fails with any exception that the consumer throws
@@ -189,7 +189,7 @@ public final class Ask<R> {
    * without the ranks that have failed. The same floating-point replies therefore give the same
    * bits, regardless of timing and placement.
    *
-   * @param identity result if no member replies
+   * @param identity the {@linkplain Reduced#partialValue partial value} if no member replies
    * @param op associative, but need not be commutative; its left argument comes from the lower
    *     ranks.
    * @return fails with any exception that {@code op} throws

@@ -21,7 +21,10 @@ import java.util.stream.Collectors;
  * @param replies a value or a failure for each rank of the mesh or slice
  */
 public record Gathered<R>(ValueMesh<Reply<R>> replies) {
-  /** Returns the values of the ranks that have replied, in rank order. */
+  /**
+   * Returns the values of the ranks that have replied, in rank order. This accepts a partial
+   * result, in which an index is not a rank. To require all ranks, use {@link #valuesOrThrow}.
+   */
   public List<R> successes() {
     List<R> values = new ArrayList<>();
     for (Reply<R> reply : replies.values()) {
@@ -46,20 +49,28 @@ public record Gathered<R>(ValueMesh<Reply<R>> replies) {
    *     starting with lost procs and failed actors
    */
   public ValueMesh<R> valuesOrThrow() {
-    Map<String, List<Reply.Failure<R>>> equal = new LinkedHashMap<>();
-    List<FailureCause> causes = new ArrayList<>();
+    List<Reply.Failure<R>> failures = new ArrayList<>();
     for (Reply<R> reply : replies.values()) {
       if (reply instanceof Reply.Failure<R> failure) {
-        String text = failure.message().lines().findFirst().orElse("");
-        String key = RankFailure.withoutNumbers(ServiceLayout.withoutNodes(text));
-        equal.computeIfAbsent(key, first -> new ArrayList<>()).add(failure);
-        causes.add(failure.cause());
+        failures.add(failure);
       }
     }
-    if (!equal.isEmpty()) {
-      throw new MeshException(message(equal.values()), causes);
+    if (!failures.isEmpty()) {
+      throw exception(failures, "");
     }
     return replies.map(reply -> ((Reply.Value<R>) reply).value());
+  }
+
+  /** Returns the exception for the failures of an ask. Its message ends with {@code remedy}. */
+  static <R> MeshException exception(Collection<Reply.Failure<R>> failures, String remedy) {
+    Map<String, List<Reply.Failure<R>>> equal = new LinkedHashMap<>();
+    for (Reply.Failure<R> failure : failures) {
+      String text = failure.message().lines().findFirst().orElse("");
+      String key = RankFailure.withoutNumbers(ServiceLayout.withoutNodes(text));
+      equal.computeIfAbsent(key, first -> new ArrayList<>()).add(failure);
+    }
+    return new MeshException(
+        message(equal.values()) + remedy, failures.stream().map(Reply.Failure::cause).toList());
   }
 
   /**
@@ -67,7 +78,7 @@ public record Gathered<R>(ValueMesh<Reply<R>> replies) {
    * terminated actors come first, because they may explain the other failures. Otherwise, smaller
    * groups come first.
    */
-  private String message(Collection<List<Reply.Failure<R>>> groups) {
+  private static <R> String message(Collection<List<Reply.Failure<R>>> groups) {
     return groups.stream()
         .sorted(
             Comparator.comparing((List<Reply.Failure<R>> equal) -> !isLoss(equal.get(0).cause()))

@@ -49,7 +49,7 @@ class KilledProcessesTest {
     mesh.cast(new Echo.Speak());
 
     Reduced<Heard> reduced = get(running);
-    assertThat(reduced.value().texts()).containsExactly("0", "3");
+    assertThat(reduced.partialValue().texts()).containsExactly("0", "3");
     assertThat(reduced.failed()).containsOnlyKeys(1, 2);
     assertThat(reduced.failures().get(0))
         .startsWith("proc prey[1] was killed by signal 9; last lines of stderr:\n")

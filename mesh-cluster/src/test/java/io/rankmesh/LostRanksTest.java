@@ -53,7 +53,7 @@ class LostRanksTest {
     mesh.cast(new Echo.Speak());
 
     Reduced<Heard> reduced = get(running);
-    assertThat(reduced.value().texts()).containsExactly("0", "3");
+    assertThat(reduced.partialValue().texts()).containsExactly("0", "3");
     assertThat(reduced.failed()).containsOnlyKeys(1, 2);
     assertThat(reduced.failed().get(2).cause()).isInstanceOf(FailureCause.ProcLost.class);
     assertThat(reduced.failures().get(0)).startsWith("proc prey[1] exited with code 0");
@@ -79,7 +79,7 @@ class LostRanksTest {
     mesh.cast(new Echo.Speak());
 
     Reduced<Heard> reduced = get(running);
-    assertThat(reduced.value().texts())
+    assertThat(reduced.partialValue().texts())
         .isEqualTo(
             IntStream.range(1, 100)
                 .filter(rank -> rank != 77)

@@ -190,7 +190,7 @@ class RepliesTest {
     Ask<double[]> ask = caller.ask(double[].class, Answer.DATA, data);
 
     List<double[]> each = get(ask.gather()).valuesOrThrow().values();
-    double[] sum = get(ask.reduce(new double[0], RepliesTest::add)).valueOrThrow();
+    double[] sum = get(ask.reduce(new double[0], RepliesTest::add)).value();
 
     assertThat(each).hasSize(RANKS).allMatch(reply -> Arrays.equals(reply, data));
     assertThat(Arrays.mismatch(sum, Arrays.stream(data).map(x -> RANKS * x).toArray()))
@@ -231,7 +231,7 @@ class RepliesTest {
     Ask<Double> ask = new Caller(node, Form.RECORD).ask(Double.class, Answer.TERM);
     double expected = ((TERMS[0] + TERMS[1]) + (TERMS[2] + TERMS[3])) + TERMS[4];
 
-    assertThat(get(ask.reduce(0.0, Double::sum)).valueOrThrow()).isEqualTo(expected);
+    assertThat(get(ask.reduce(0.0, Double::sum)).value()).isEqualTo(expected);
   }
 
   @Test
@@ -251,8 +251,7 @@ class RepliesTest {
   void aReplyIsCopiedWhenItIsSent(Node node) {
     Ask<double[]> ask = new Caller(node, Form.RECORD).ask(double[].class, Answer.REUSED_BUFFER, 1);
 
-    assertThat(get(ask.reduce(new double[0], RepliesTest::add)).valueOrThrow())
-        .containsExactly(RANKS);
+    assertThat(get(ask.reduce(new double[0], RepliesTest::add)).value()).containsExactly(RANKS);
   }
 
   @Test

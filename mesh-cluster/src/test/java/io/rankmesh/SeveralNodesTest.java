@@ -86,7 +86,7 @@ class SeveralNodesTest {
     Reduced<Heard> joined =
         get(echo.ask(Heard.class, Echo.Recall::new).reduce(Heard.NOTHING, Heard::followedBy));
 
-    assertThat(joined.valueOrThrow().texts())
+    assertThat(joined.value().texts())
         .isEqualTo(IntStream.range(0, RANKS).mapToObj(rank -> rank + padding).toList());
   }
 

@@ -31,17 +31,13 @@ final class SlicesExample {
 
     Ask<Long> totals = all.ask(Long.class, Total::new).withTimeout(Duration.ofMinutes(5));
     Gathered<Long> each = totals.gather().join(); // a value or a failure for every rank
-    Reduced<Long> sum = totals.reduce(0L, Long::sum).join(); // combined in rank order
-    totals.stream((rank, total) -> log.add(rank + ": " + total)).join(); // in order of arrival
+    long sum = totals.reduce(0L, Long::sum).join().value(); // combined in rank order
+    totals.stream((rank, reply) -> log.add(rank + ": " + reply)).join(); // in order of arrival
     totals.barrier().join(); // completes when all have replied
 
     Reduced<Long> largest =
         totals.withIdleTimeout(Duration.ofMinutes(1)).reduce(Long.MIN_VALUE, Math::max).join();
     return List.of(
-        first,
-        where.valuesOrThrow().values(),
-        each.valuesOrThrow().values(),
-        sum.valueOrThrow(),
-        largest.value());
+        first, where.valuesOrThrow().values(), each.valuesOrThrow().values(), sum, largest.value());
   }
 }

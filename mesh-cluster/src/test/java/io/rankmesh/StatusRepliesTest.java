@@ -90,8 +90,21 @@ class StatusRepliesTest {
 
     assertThat(get(put.gather()).replies().values()).isEqualTo(REPLIES);
     assertThat(streamed.values()).containsExactlyElementsOf(REPLIES);
-    assertThat(reduced.value()).isEqualTo("a0a2");
+    assertThat(reduced.partialValue()).isEqualTo("a0a2");
     assertThat(reduced.failed()).isEqualTo(Map.of(1, REPLIES.get(1), 3, REPLIES.get(3)));
+  }
+
+  @Test
+  void aReducedValueThatLacksRanksIsRefused() {
+    Reduced<String> reduced = get(put(all, "a").reduce("", String::concat));
+
+    assertThat(causes(reduced::value)).containsExactly(FULL, FULL);
+    assertThatExceptionOfType(MeshException.class)
+        .isThrownBy(reduced::value)
+        .withMessageStartingWith(reduced.failures().getFirst())
+        .withMessageEndingWith("accept a part with partialValue()");
+    assertThat(get(put(all.slice("slot", 0), "a").reduce("", String::concat)).value())
+        .isEqualTo("a0a2");
   }
 
   @Test

@@ -37,8 +37,7 @@ final class MessagingBenchmarks {
       for (int number = 0; number < casts; number++) {
         members.cast(new Member.Tick(number));
       }
-      long ticks =
-          members.ask(Long.class, Member.Count::new).reduce(0L, Long::sum).join().valueOrThrow();
+      long ticks = members.ask(Long.class, Member.Count::new).reduce(0L, Long::sum).join().value();
       Results.require(ticks == (long) casts * members.size(), "the members have missed casts");
     });
   }

@@ -61,14 +61,14 @@ class DeploymentTest {
     }
 
     var count = index.ask(Integer.class, Index.Count::new).reduce(0, Integer::sum).join();
-    assertEquals(1, count.valueOrThrow());
+    assertEquals(1, count.value());
 
     assertThat(Index.fill(index, List.of("b", "c"), mesh.system())).isEqualTo(4);
     World service = mesh.mesh().world(new WorldId("index")).join();
     mesh.kill(service, 0);
     Waiting.untilAsserted(() -> {
       var recount = index.ask(Integer.class, Index.Count::new).reduce(0, Integer::sum);
-      assertThat(recount).succeedsWithin(Waiting.LIMIT).returns(4, Reduced::valueOrThrow);
+      assertThat(recount).succeedsWithin(Waiting.LIMIT).returns(4, Reduced::value);
     });
 
     assertThat(before).hasSize(3).allMatch(node -> node.whenTerminated().isCompleted());

@@ -60,6 +60,6 @@ final class Index {
     Source.from(ids).via(put).run(system).toCompletableFuture().join();
     // to all ranks
     Reduced<Integer> count = index.ask(Integer.class, Count::new).reduce(0, Integer::sum).join();
-    return count.valueOrThrow();
+    return count.value();
   }
 }

@@ -124,7 +124,7 @@ class ReplicatedServiceTest {
           asked.addAll(ranks);
           return asked.size() == 6;
         });
-    assertThat(get(read(index.slice("replica", 1)).reduce(0, Integer::sum)).valueOrThrow())
+    assertThat(get(read(index.slice("replica", 1)).reduce(0, Integer::sum)).value())
         .isEqualTo(3 + 4 + 5);
     assertThat(get(read(index.forKey("a")).one())).isIn(shard, shard + 3);
     assertThat(get(index.forKey("a").ask(Integer.class, Query::new).gather()).successes())

@@ -101,7 +101,7 @@ class LargeMessagesIT {
     List<Blob> replies = get(echo.gather()).valuesOrThrow().values();
     assertSameContent(replies.get(0), own.get(0));
     assertSameContent(replies.get(1), own.get(1));
-    assertSameContent(get(echo.reduce(EMPTY, Store::concat)).valueOrThrow(), both);
+    assertSameContent(get(echo.reduce(EMPTY, Store::concat)).value(), both);
   }
 
   @Test

@@ -37,7 +37,7 @@ public final class App {
     for (int round = 1; round <= rounds; round++) {
       Reduced<Long> sum = samplers.ask(Long.class, Sampler.Sample::new).reduce(0L, Long::sum).join();
       int replied = samplers.size() - sum.failures().size();
-      hits += sum.value();
+      hits += sum.partialValue(); // an estimate can do without a failed rank
       replies += replied;
       System.out.printf(
           "round %d: %d of %d ranks, pi is about %.5f%n",
