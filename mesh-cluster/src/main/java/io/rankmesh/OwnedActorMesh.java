@@ -53,7 +53,7 @@ public final class OwnedActorMesh<M> extends ActorMesh<M> {
    * restart, move or drain. The listeners of the {@link Ownership} are called before the future
    * completes.
    *
-   * @return empty if the actor mesh has terminated; see {@link #whenFailed}
+   * @return after the actor mesh has failed or stopped, the failures that it had at its end
    */
   public CompletableFuture<List<MemberFailure>> failures() {
     return world().lifetime().forCaller(supervisor::failures);

@@ -179,7 +179,7 @@ class LostRanksTest {
     get(world.at(0).whenRunning());
     get(world.stop());
     assertThatThrownBy(() -> get(world.whenRunning())).hasMessageStartingWith("world once: it ");
-    assertThat(get(mesh.failures())).isEmpty();
+    assertThat(get(mesh.failures())).extracting(MemberFailure::rank).containsExactly(1);
   }
 
   @Test

@@ -56,6 +56,7 @@ class OwnedMeshTest {
         .hasMessage(
             "owned[1].echo[0]: failed: java.lang.IllegalStateException: told to\n"
                 + "  so mesh owned.echo has failed");
+    assertThat(get(echo.failures())).extracting(MemberFailure::rank).containsExactly(1);
     assertThat(get(echo.stop()).ranks()).isEqualTo(ValueMesh.filled(3, Outcome.NOT_RUNNING));
 
     Queue<MemberFailure> failures = new ConcurrentLinkedQueue<>();
@@ -65,6 +66,7 @@ class OwnedMeshTest {
     assertThat(get(next.stop())).hasToString("ranks 0-1 stopped, rank 2 was not running");
     TestProbe.<String>create(node).expectTerminated(next.lifecycleRef(), Waiting.LIMIT);
     assertThat(failures).extracting(MemberFailure::rank).containsExactly(2);
+    assertThat(get(next.failures())).containsExactlyElementsOf(failures);
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.rankmesh.internal.supervision;
 import static io.rankmesh.FailurePolicy.FAIL_MESH;
 import static java.util.Objects.requireNonNull;
 
-import akka.Done;
 import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -58,7 +57,7 @@ public final class MeshSupervisor {
   private final Settings settings;
   private final WorldWatch.Listener listener;
   private final CompletableFuture<MeshFailure> failure;
-  private final CompletableFuture<Done> terminated;
+  private final CompletableFuture<List<MemberFailure>> terminated;
   private final MeshSupervision mesh;
   private final Map<ProcId, CompletableFuture<MeshMember>> restarts =
       new HashMap<>(); // in progress
@@ -127,7 +126,7 @@ public final class MeshSupervisor {
       MeshSupervision mesh,
       Executor threads,
       CompletableFuture<MeshFailure> failure,
-      CompletableFuture<Done> terminated) {
+      CompletableFuture<List<MemberFailure>> terminated) {
     context.setLoggerName(MeshSupervisor.class);
     this.context = context;
     this.timers = timers;
@@ -145,7 +144,7 @@ public final class MeshSupervisor {
 
   static SupervisorHandle start(MemberSpawner spawner, Settings settings) {
     CompletableFuture<MeshFailure> failure = new CompletableFuture<>();
-    CompletableFuture<Done> terminated = new CompletableFuture<>();
+    CompletableFuture<List<MemberFailure>> terminated = new CompletableFuture<>();
     UnfinishedWork work = UnfinishedWork.get(spawner.world().controlPlaneClient().system());
     // The actor creates the listeners' queue, so that they get the ActorSystem's class loader.
     Behavior<Command> behavior = create(settings, work::newHandlerQueue, failure, terminated);
@@ -158,7 +157,7 @@ public final class MeshSupervisor {
       Settings settings,
       Supplier<Executor> threads,
       CompletableFuture<MeshFailure> failure,
-      CompletableFuture<Done> terminated) {
+      CompletableFuture<List<MemberFailure>> terminated) {
     FailurePolicy policy = settings.ownership().policy();
     MeshSupervision mesh =
         new MeshSupervision(
@@ -380,7 +379,8 @@ public final class MeshSupervisor {
   private Behavior<Command> onPostStop() {
     settings.world().remove(listener);
     returnWaitingMessages();
-    callbacks.execute(() -> terminated.complete(Done.getInstance()));
+    List<MemberFailure> last = mesh.failures();
+    callbacks.execute(() -> terminated.complete(last));
     return Behaviors.same();
   }
 

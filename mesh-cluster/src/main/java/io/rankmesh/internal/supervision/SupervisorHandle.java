@@ -1,6 +1,5 @@
 package io.rankmesh.internal.supervision;
 
-import akka.Done;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.MemberFailure;
 import io.rankmesh.MeshFailure;
@@ -16,22 +15,23 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param ref stops when the actor mesh terminates, for any reason
  * @param failure completes when the actor mesh fails, and never if it stops gracefully
- * @param terminated completes when the supervisor has stopped
+ * @param terminated completes when the supervisor has stopped, with the last {@link #failures}
  */
 public record SupervisorHandle(
     MemberSpawner spawner,
     ActorRef<MeshSupervisor.Command> ref,
     CompletableFuture<MeshFailure> failure,
-    CompletableFuture<Done> terminated) {
+    CompletableFuture<List<MemberFailure>> terminated) {
 
   /**
    * Returns the failures of the members that are down, once the supervisor has handled all updates
-   * of the world that this node has received. The list is empty if the supervisor has terminated.
+   * of the world that this node has received.
    */
   public CompletableFuture<List<MemberFailure>> failures() {
     CompletableFuture<List<MemberFailure>> result = new CompletableFuture<>();
     spawner.world().watch().afterListeners(() -> ref.tell(new GetFailures(result)));
-    return CompletableFuture.anyOf(result, terminated).thenApply(any -> result.getNow(List.of()));
+    return CompletableFuture.anyOf(result, terminated)
+        .thenCompose(any -> result.isDone() ? result : terminated);
   }
 
   /**
