@@ -65,6 +65,25 @@ class ActorsByNameTest {
   }
 
   @Test
+  void statusesFollowTheOrderOfTheirSlice() {
+    World world = create("turned");
+    spawn(world.at(2), "echo");
+
+    assertThat(statuses(world.slice("slot", Selection.list(2, 0, 1))))
+        .containsExactly(new Status.Running(), new Status.NotExist(), new Status.NotExist());
+  }
+
+  @Test
+  void theOutcomesOfAStopFollowTheOrderOfTheirSlice() {
+    World world = create("rotated");
+    spawn(world.at(2), "echo");
+
+    StopReport report = get(world.slice("slot", Selection.list(2, 0, 1)).stopActors("echo"));
+
+    assertThat(report).hasToString("rank 0 stopped, ranks 1-2 was not running");
+  }
+
+  @Test
   @DisplayName(
       "when a spawn fails on one rank, the actors that it started on other ranks are " + "stopped")
   void stopsItsActorsWhenARankFails() {

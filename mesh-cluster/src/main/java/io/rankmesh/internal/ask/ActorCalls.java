@@ -169,25 +169,25 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
    */
   public CompletableFuture<StopReport> stopReport(
       Slice ranks, Duration timeout, Consumer<CompletableFuture<?>> onStop) {
-    int[] chosen = ranks.baseRanks().sorted().toArray();
     return world
         .router()
         .outbox()
         .flush(world.members(name, ranks), timeout)
         .thenCompose(flushed -> {
-          var stopped = stop(IntStream.of(chosen), timeout);
+          var stopped = stop(ranks.baseRanks(), timeout);
           onStop.accept(stopped);
           return stopped;
         })
         .thenApply(this::unlessTerminating)
         .thenApply(stopped ->
-            StopReport.of(
-                stopped.replies(), i -> world.id().proc(chosen[i]).actor(name, 0), timeout));
+            StopReport.of(inOrderOf(ranks, stopped), rank -> actorOf(ranks, rank), timeout));
   }
 
-  /** Returns the status of the actor according to the agents of these ranks, in rank order. */
-  public CompletableFuture<ValueMesh<Status>> status(IntStream ranks) {
-    Receivers agents = world.agents(ranks);
+  /**
+   * Returns the status of the actor according to the agents of these ranks, by rank in the slice.
+   */
+  public CompletableFuture<ValueMesh<Status>> status(Slice ranks) {
+    Receivers agents = world.agents(ranks.baseRanks());
     CachedWorld before = world.watch().state();
     AskMessages<ProcMessage, RankStatus> query =
         new AskMessages.OfAll<>(
@@ -195,11 +195,22 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
             replyTo -> new ResourceMessage.GetRankStatus(new ResourceName(name), replyTo));
     return ask(agents, query, world.settings().inspectTimeout())
         .thenApply(this::unlessTerminating)
-        .thenApply(all ->
+        .thenApply(all -> inOrderOf(ranks, all))
+        .thenApply(replies ->
             ValueMesh.of(
-                agents.size(),
-                i ->
-                    status(agents.member(i).owner().actor(name, 0), all.replies().get(i), before)));
+                ranks.size(), rank -> status(actorOf(ranks, rank), replies.get(rank), before)));
+  }
+
+  /** Agents reply by ascending rank in the world, but a slice may list its ranks in any order. */
+  private static <R> ValueMesh<Reply<R>> inOrderOf(Slice ranks, Gathered<R> ofAgents) {
+    int[] ascending = ranks.baseRanks().sorted().toArray();
+    return ValueMesh.of(
+        ranks.size(),
+        rank -> ofAgents.replies().get(Arrays.binarySearch(ascending, ranks.baseRank(rank))));
+  }
+
+  private ActorId actorOf(Slice ranks, int rank) {
+    return world.id().proc(ranks.baseRank(rank)).actor(name, 0);
   }
 
   /** Throws if the replies would blame ranks for the termination of this node. */
