@@ -11,6 +11,7 @@ import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.protocol.Change;
+import io.rankmesh.internal.service.ServiceClient;
 import io.rankmesh.internal.supervision.MemberSpawner;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.RankSet;
@@ -203,8 +204,9 @@ public sealed class WorldSlice permits World {
         .forCaller(() ->
             spawner
                 .spawn()
-                .thenApply(
-                    supervisor -> new OwnedActorMesh<>(client, shared(name), slice, supervisor)));
+                .thenApply(supervisor ->
+                    new OwnedActorMesh<>(
+                        client, shared(name, Optional.of(slice)), slice, supervisor)));
   }
 
   /**
@@ -252,13 +254,18 @@ public sealed class WorldSlice permits World {
 
   /**
    * Returns the actors with this name on every rank. Another application may have started them, or
-   * may start them later.
+   * may start them later. {@link ActorMesh#forKey} takes them for a spawn on the whole world.
    *
    * @param messages type of the messages that the actors accept; other messages are returned
    *     ({@link ActorMesh#withReturnHandler})
    */
   public <M> ActorMesh<M> actors(String name, Class<M> messages) {
-    return new ActorMesh<>(client, shared(name), slice);
+    // A service runs on its whole world. A spawn may cover this slice, or any larger one.
+    Optional<Slice> whole =
+        slice.isAll() || ServiceClient.isService(client)
+            ? Optional.of(Slice.all(slice.base()))
+            : Optional.empty();
+    return new ActorMesh<>(client, shared(name, whole), slice);
   }
 
   /**
@@ -277,8 +284,8 @@ public sealed class WorldSlice permits World {
                 .stopReport(slice, client.settings().stopTimeout(), stop -> {}));
   }
 
-  private ActorMesh.Shared shared(String name) {
-    return new ActorMesh.Shared(name, Links.get(system()).undelivered()::add, Runnable::run);
+  private ActorMesh.Shared shared(String name, Optional<Slice> whole) {
+    return new ActorMesh.Shared(name, whole, Links.get(system()).undelivered()::add, Runnable::run);
   }
 
   @Override

@@ -113,6 +113,12 @@ public final class ServiceClient implements Directory, ObservedService {
         : Optional.empty();
   }
 
+  /** Returns whether a world is a service, even if this node has not declared it. */
+  public static boolean isService(WorldClient world) {
+    return of(world).isPresent()
+        || Environment.Service.LABEL.matches(world.watch().state().summary().labels());
+  }
+
   /** Returns the dimension of a world that holds replicas, if it is a service that has one. */
   public static Optional<String> replicaDimension(WorldClient world) {
     return of(world)
