@@ -6,6 +6,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCode;
 import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.server.AllDirectives;
+import akka.http.javadsl.server.ExceptionHandler;
 import akka.http.javadsl.server.PathMatchers;
 import akka.http.javadsl.server.Route;
 import akka.http.javadsl.unmarshalling.StringUnmarshallers;
@@ -15,6 +16,7 @@ import com.example.search.Replica.Hits;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Gathered;
+import io.rankmesh.MeshException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -29,11 +31,18 @@ final class Routes extends AllDirectives {
   private static final int MAX_HITS = 10;
   private static final int MAX_CHARACTERS = 500;
 
-  /** The result of a search. It is partial unless {@code failures} is empty. */
+  /** The result of a search. Only one that may be partial has {@code failures}. */
   record Found(int total, List<Hit> hits, List<String> failures) {}
 
+  /** Why a search has no result. */
+  record Unavailable(String error) {}
+
   /** A stored document, with the reasons why replicas may not find it yet. */
-  record Stored(String id, List<String> lagging) {}
+  record Stored(String id, List<String> lagging) {
+    StatusCode status() {
+      return lagging.isEmpty() ? StatusCodes.OK : StatusCodes.ACCEPTED;
+    }
+  }
 
   private final ActorMesh<Replica.Command> index;
   private final Documents documents;
@@ -60,34 +69,50 @@ final class Routes extends AllDirectives {
     return validate(
         () -> words.length() <= MAX_CHARACTERS,
         "the query has more than " + MAX_CHARACTERS + " characters",
-        () -> onSuccess(search(words), found -> json(statusOf(found), found)));
+        () ->
+            parameterOrDefault(
+                StringUnmarshallers.BOOLEAN, false, "partial", partial -> onQuery(words, partial)));
   }
 
-  private static StatusCode statusOf(Found found) {
-    return found.failures().size() < Replica.SHARDS.size()
-        ? StatusCodes.OK
-        : StatusCodes.SERVICE_UNAVAILABLE;
+  private Route onQuery(String words, boolean partial) {
+    ExceptionHandler missingShards =
+        ExceptionHandler.newBuilder()
+            .match(
+                MeshException.class,
+                e -> json(StatusCodes.SERVICE_UNAVAILABLE, new Unavailable(e.getMessage())))
+            .build();
+    return handleExceptions(
+        missingShards,
+        () -> onSuccess(search(words, partial), found -> json(StatusCodes.OK, found)));
   }
 
-  /** Asks one replica of each shard, and merges the hits of those that answer in time. */
-  CompletableFuture<Found> search(String words) {
+  /**
+   * Asks one replica of each shard, and merges their hits.
+   *
+   * @param partial whether the hits of some shards are enough
+   * @return fails with {@link MeshException} if too few shards answer in time
+   */
+  CompletableFuture<Found> search(String words, boolean partial) {
     return index
         .askWithStatus(Hits.class, replyTo -> new Replica.Query(words, MAX_HITS, replyTo))
         .withTimeout(timeout)
         .asReplicaRead()
         .gather()
-        .thenApply(Routes::merge);
+        .thenApply(shards -> merge(shards, partial));
   }
 
-  private static Found merge(Gathered<Hits> shards) {
+  private static Found merge(Gathered<Hits> shards, boolean partial) {
+    List<Hits> answers =
+        partial && !shards.successes().isEmpty()
+            ? shards.successes()
+            : shards.valuesOrThrow().values();
     List<Hit> best =
-        shards.successes().stream()
+        answers.stream()
             .flatMap(hits -> hits.best().stream())
             .sorted(Comparator.comparing(Hit::score).reversed())
             .limit(MAX_HITS)
             .toList();
-    int total = shards.successes().stream().mapToInt(Hits::total).sum();
-    return new Found(total, best, shards.failures());
+    return new Found(answers.stream().mapToInt(Hits::total).sum(), best, shards.failures());
   }
 
   private Route onPut(String id) {
@@ -105,7 +130,7 @@ final class Routes extends AllDirectives {
 
   private Route onText(String id, String text, boolean refresh) {
     return refresh
-        ? onSuccess(store(id, text), stored -> json(StatusCodes.OK, stored))
+        ? onSuccess(store(id, text), stored -> json(stored.status(), stored))
         : onSuccess(write(id, text), committed -> complete(StatusCodes.ACCEPTED));
   }
 
@@ -115,13 +140,12 @@ final class Routes extends AllDirectives {
    */
   CompletableFuture<Stored> store(String id, String text) {
     return write(id, text)
-        .thenCompose(
-            committed ->
-                index
-                    .forKey(id)
-                    .askWithStatus(Done.class, Replica.Refresh::new)
-                    .withTimeout(timeout)
-                    .gather())
+        .thenCompose(committed ->
+            index
+                .forKey(id)
+                .askWithStatus(Done.class, Replica.Refresh::new)
+                .withTimeout(timeout)
+                .gather())
         .thenApply(replicas -> new Stored(id, replicas.failures()));
   }
 

@@ -1,18 +1,26 @@
 package com.example.search;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.http.javadsl.model.HttpEntity;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.StatusCodes;
 import akka.pattern.StatusReply;
 import com.example.search.Replica.Command;
 import com.example.search.Replica.Hit;
 import com.example.search.Replica.Hits;
 import com.example.search.Replica.Query;
-import com.example.search.Routes.Found;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.zaxxer.hikari.HikariDataSource;
 import io.rankmesh.testkit.TestActorMesh;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -66,20 +74,71 @@ class RoutesTest {
     query.replyTo().tell(StatusReply.success(new Hits(1, List.of(hit))));
   }
 
-  @Test
-  void aSearchMergesTheShardsThatAnswer() {
-    TestActorMesh<Command> index =
-        TestActorMesh.ofProbes(kit, "shard=3,replica=1", "replica", Command.class);
+  private TestActorMesh<Command> probes() {
+    return TestActorMesh.ofProbes(kit, "shard=3,replica=1", "replica", Command.class);
+  }
 
-    CompletableFuture<Found> search = routes(index).search("pear");
+  private static void crash(TestActorMesh<Command> index, int rank) {
+    index.probe(rank).receiveMessage();
+    index.kill(rank);
+  }
+
+  private CompletableFuture<HttpResponse> send(TestActorMesh<Command> index, HttpRequest request)
+      throws Exception {
+    return routes(index).all().handler(kit.system()).apply(request).toCompletableFuture();
+  }
+
+  private static JsonNode body(HttpResponse response) throws IOException {
+    return new ObjectMapper().readTree(((HttpEntity.Strict) response.entity()).getData().toArray());
+  }
+
+  @Test
+  void aSearchFailsIfAShardDoesNotAnswer() throws Exception {
+    TestActorMesh<Command> index = probes();
+
+    var search = send(index, HttpRequest.GET("/search?q=pear"));
     answer(index, 0, new Hit("fair", 1));
     answer(index, 1, new Hit("best", 2));
-    index.probe(2).expectMessageClass(Query.class);
-    index.kill(2);
+    crash(index, 2);
 
-    Found found = search.join();
-    assertEquals(List.of(new Hit("best", 2), new Hit("fair", 1)), found.hits());
-    assertEquals(1, found.failures().size());
+    assertEquals(StatusCodes.SERVICE_UNAVAILABLE, search.join().status());
+    assertTrue(body(search.join()).get("error").asText().contains("shard 2"));
+    assertFalse(body(search.join()).has("total"));
+  }
+
+  @Test
+  void aPartialSearchMergesTheShardsThatAnswer() throws Exception {
+    TestActorMesh<Command> index = probes();
+
+    var search = send(index, HttpRequest.GET("/search?q=pear&partial=true"));
+    answer(index, 0, new Hit("fair", 1));
+    answer(index, 1, new Hit("best", 2));
+    crash(index, 2);
+
+    assertEquals(StatusCodes.OK, search.join().status());
+    assertEquals(List.of("best", "fair"), body(search.join()).findValuesAsText("id"));
+    assertEquals(1, body(search.join()).get("failures").size());
+  }
+
+  @Test
+  void aPartialSearchFailsIfNoShardAnswers() throws Exception {
+    TestActorMesh<Command> index = probes();
+
+    var search = send(index, HttpRequest.GET("/search?q=pear&partial=true"));
+    List.of(0, 1, 2).forEach(rank -> crash(index, rank));
+
+    assertEquals(StatusCodes.SERVICE_UNAVAILABLE, search.join().status());
+  }
+
+  @Test
+  void aWriteThatAReplicaHasNotIndexedIsOnlyAccepted() throws Exception {
+    TestActorMesh<Command> index = probes();
+
+    var write = send(index, HttpRequest.PUT("/documents/note").withEntity("a ripe pear"));
+    crash(index, Replica.SHARDS.rankOfKey("note"));
+
+    assertEquals(StatusCodes.ACCEPTED, write.join().status());
+    assertEquals(1, body(write.join()).get("lagging").size());
   }
 
   @Test
@@ -87,10 +146,10 @@ class RoutesTest {
     Routes routes = routes(replicas());
 
     routes.store("note", "a ripe pear").join();
-    assertEquals(1, routes.search("Pear ripe").join().total());
+    assertEquals(1, routes.search("Pear ripe", /* partial= */ false).join().total());
 
     routes.store("note", "a ripe plum").join();
-    assertEquals(0, routes.search("pear").join().total());
+    assertEquals(0, routes.search("pear", /* partial= */ false).join().total());
   }
 
   @Test
@@ -100,10 +159,10 @@ class RoutesTest {
     List.of("a", "b", "c", "d", "e").forEach(id -> routes.store(id, "pear").join());
 
     List.of(0, 2, 4).forEach(index::kill);
-    assertEquals(5, routes.search("pear").join().total());
+    assertEquals(5, routes.search("pear", /* partial= */ false).join().total());
 
     List.of(0, 2, 4).forEach(index::restart); // they catch up from the database
     List.of(1, 3, 5).forEach(index::kill);
-    assertEquals(5, routes.search("pear").join().total());
+    assertEquals(5, routes.search("pear", /* partial= */ false).join().total());
   }
 }
