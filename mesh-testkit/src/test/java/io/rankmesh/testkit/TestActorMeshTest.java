@@ -4,6 +4,7 @@ import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.typed.ActorRef;
@@ -13,6 +14,7 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Gathered;
 import io.rankmesh.Mesh;
+import io.rankmesh.Reduced;
 import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.MeshSerializable;
@@ -23,6 +25,7 @@ import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,8 +42,8 @@ class TestActorMeshTest {
   static CompletableFuture<Integer> count(ActorMesh<Count> index, String word) {
     return index
         .ask(Integer.class, replyTo -> new Count(word, replyTo))
-        .gather()
-        .thenApply(parts -> parts.successes().stream().mapToInt(n -> n).sum());
+        .reduce(0, Integer::sum)
+        .thenApply(Reduced::value);
   }
 
   /** Replies with its rank, and throws at an empty word. */
@@ -78,7 +81,7 @@ class TestActorMeshTest {
   }
 
   @Test
-  void leavesOutAPartThatCrashes() {
+  void failsIfAPartCrashes() {
     TestActorMesh<Count> index = TestActorMesh.ofProbes(kit, "part=3", Count.class);
 
     CompletableFuture<Integer> total = count(index.handle(), "pear");
@@ -87,7 +90,7 @@ class TestActorMeshTest {
     assertEquals("pear", index.probe(2).receiveMessage().word());
     index.kill(2);
 
-    assertEquals(7, total.join());
+    assertThrows(CompletionException.class, total::join);
   }
 
   @Test
