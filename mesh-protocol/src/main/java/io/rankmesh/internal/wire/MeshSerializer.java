@@ -7,9 +7,11 @@ import akka.serialization.SerializerWithStringManifest;
 import akka.serialization.jackson.JacksonObjectMapperProvider;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.protocol.routing.Payload;
 import java.io.IOException;
@@ -17,6 +19,8 @@ import java.io.NotSerializableException;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -38,12 +42,24 @@ public final class MeshSerializer extends SerializerWithStringManifest {
    */
   private static final long LARGEST_LIMIT = 2047L << 20;
 
+  /**
+   * The levels of nesting that the caller's thread reads. Reading takes more stack than writing, so
+   * a deeper value gets a thread with a {@link #DEEP_STACK_BYTES large stack}.
+   */
+  private static final int SHALLOW_LEVELS = 64;
+
+  /** Above the 1000 levels that Jackson writes, because its reader counts a BigDecimal as one. */
+  private static final int DEEP_LEVELS = 1024;
+
+  private static final long DEEP_STACK_BYTES = 64L << 20;
+
   private final long maxMessageSize;
   private final AkkaSerializers registry;
   private final AllowedTypes types;
 
   private final ObjectMapper protocol;
   private final ObjectMapper values;
+  private final JsonFactory shallow;
   private final Map<String, ObjectReader> readers = new ConcurrentHashMap<>();
 
   public MeshSerializer(ExtendedActorSystem system) {
@@ -62,23 +78,32 @@ public final class MeshSerializer extends SerializerWithStringManifest {
     this.values =
         mapper(provider, "mesh-values")
             .registerModules(new MeshJacksonModule(), new ValueModule(types));
+    this.shallow = values.getFactory().copy().setCodec(values);
+    shallow.setStreamReadConstraints(anyLength(SHALLOW_LEVELS));
   }
 
   private static ObjectMapper mapper(JacksonObjectMapperProvider provider, String binding) {
     // Interning the keys of a large map would double the time to read it.
+    // Keys with equal hashes must not fail at the receiver.
     CBORFactory cbor =
-        CBORFactory.builder().disable(JsonFactory.Feature.INTERN_FIELD_NAMES).build();
-    ObjectMapper mapper = provider.getOrCreate(binding, Optional.of(cbor));
-    // mesh.max-message-size limits values. Jackson's limits would only fail at the receiver.
-    StreamReadConstraints anyLength =
-        StreamReadConstraints.builder()
-            .maxStringLength(Integer.MAX_VALUE)
-            .maxNameLength(Integer.MAX_VALUE)
-            .maxNumberLength(Integer.MAX_VALUE)
+        CBORFactory.builder()
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
             .build();
+    ObjectMapper mapper = provider.getOrCreate(binding, Optional.of(cbor));
     // The provider may replace the limits of the factory that it is given.
-    mapper.getFactory().setStreamReadConstraints(anyLength);
+    mapper.getFactory().setStreamReadConstraints(anyLength(DEEP_LEVELS));
     return mapper;
+  }
+
+  /** mesh.max-message-size limits values. Jackson's limits would only fail at the receiver. */
+  private static StreamReadConstraints anyLength(int levels) {
+    return StreamReadConstraints.builder()
+        .maxStringLength(Integer.MAX_VALUE)
+        .maxNameLength(Integer.MAX_VALUE)
+        .maxNumberLength(Integer.MAX_VALUE)
+        .maxNestingDepth(levels)
+        .build();
   }
 
   static MeshSerializer of(ActorSystem<?> system) {
@@ -150,7 +175,48 @@ public final class MeshSerializer extends SerializerWithStringManifest {
 
   Object read(Payload payload, boolean isShared) throws IOException {
     ObjectReader reader = reader(payload.manifest());
+    try {
+      return read(payload, reader, isShared);
+    } catch (IOException | RuntimeException | StackOverflowError e) {
+      if (!isTooDeep(e)) {
+        throw e;
+      }
+      return readDeep(payload, reader.with(values.getFactory()), isShared);
+    }
+  }
+
+  private Object read(Payload payload, ObjectReader reader, boolean isShared) throws IOException {
     return registry.withTransportInformation(() -> Attachments.read(payload, reader, isShared));
+  }
+
+  /** Returns whether a value has more levels than a limit or the stack allows. */
+  static boolean isTooDeep(Throwable failure) {
+    Throwable cause = Throwables.readable(failure);
+    while (cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return cause instanceof StackOverflowError || cause instanceof StreamConstraintsException;
+  }
+
+  private Object readDeep(Payload payload, ObjectReader reader, boolean isShared)
+      throws IOException {
+    CompletableFuture<Object> value = new CompletableFuture<>();
+    Thread.ofPlatform()
+        .name("mesh-deep-value")
+        .daemon()
+        .stackSize(DEEP_STACK_BYTES)
+        .start(() -> {
+          try {
+            value.complete(read(payload, reader, isShared));
+          } catch (Throwable e) { // the application's deserializer may throw anything
+            value.completeExceptionally(e);
+          }
+        });
+    try {
+      return value.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+    }
   }
 
   private ObjectReader reader(String manifest) {
@@ -158,7 +224,8 @@ public final class MeshSerializer extends SerializerWithStringManifest {
         manifest,
         name -> {
           Class<?> type = types.load(name);
-          return mapperFor(type).readerFor(type);
+          ObjectReader reader = mapperFor(type).readerFor(type);
+          return AllowedTypes.isProtocol(type) ? reader : reader.with(shallow);
         });
   }
 

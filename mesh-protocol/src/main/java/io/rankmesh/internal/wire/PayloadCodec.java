@@ -4,8 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import akka.actor.typed.ActorSystem;
 import akka.serialization.Serializer;
+import com.fasterxml.jackson.core.JsonGenerationException;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.internal.error.Throwables;
@@ -50,7 +51,7 @@ public final class PayloadCodec {
     } catch (Throwable thrown) { // the application's serializer may throw anything
       Throwable e = Throwables.readable(thrown);
       throw new IllegalArgumentException(
-          "cannot serialize " + type.getTypeName() + ": " + rootCause(e), e);
+          "cannot serialize " + type.getTypeName() + ": " + refusedField(e) + rootCause(e), e);
     }
     requireSize(type.getTypeName(), payload.map(Payload::size).orElse(out.size()), limit);
     return payload.orElseThrow();
@@ -131,11 +132,23 @@ public final class PayloadCodec {
 
   /** Names the field that does not fit the receiver's class, if that is the cause. */
   private static String field(Throwable e) {
-    return e instanceof MismatchedInputException mismatch && !mismatch.getPath().isEmpty()
-        ? mismatch.getPath().stream()
-            .map(step -> step.getFieldName() == null ? "" + step.getIndex() : step.getFieldName())
-            .collect(Collectors.joining(".", "field ", ": "))
+    return e instanceof MismatchedInputException mismatch ? path(mismatch) : "";
+  }
+
+  /** Names the field whose value the sender has refused, if that is the cause. */
+  private static String refusedField(Throwable e) {
+    return e instanceof JsonMappingException refusal
+            && (e.getCause() == null || e.getCause() instanceof JsonGenerationException)
+        ? path(refusal)
         : "";
+  }
+
+  private static String path(JsonMappingException e) {
+    return e.getPath().isEmpty()
+        ? ""
+        : e.getPath().stream()
+            .map(step -> step.getFieldName() == null ? "" + step.getIndex() : step.getFieldName())
+            .collect(Collectors.joining(".", "field ", ": "));
   }
 
   private static String rootCause(Throwable e) {
@@ -147,8 +160,12 @@ public final class PayloadCodec {
       return "out of memory (%s) with a heap of %s MiB; raise -Xmx"
           .formatted(cause.getMessage(), Runtime.getRuntime().maxMemory() >> 20);
     }
-    if (cause instanceof StackOverflowError || cause instanceof StreamConstraintsException) {
-      return "it is nested too deeply, or contains itself";
+    if (MeshSerializer.isTooDeep(cause)) {
+      return "it is nested too deeply, or contains itself; send its parts in a flat list";
+    }
+    if (cause instanceof JsonGenerationException
+        && String.valueOf(cause.getMessage()).contains("surrogate")) {
+      return "a String or char has half of a surrogate pair; send it as a char[]";
     }
     if (AkkaSerializers.isMissingBinding(cause)) {
       return "it contains a value without a serializer, such as a bare Double or a list; put that"

@@ -1,31 +1,47 @@
 package io.rankmesh.internal.wire;
 
+import akka.util.ByteString;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.deser.BeanDeserializer;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.deser.std.StdKeyDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.ser.std.StdKeySerializers;
+import com.fasterxml.jackson.databind.type.CollectionType;
+import com.fasterxml.jackson.databind.type.MapType;
 import com.fasterxml.jackson.databind.util.Converter;
 import java.io.Serializable;
+import java.lang.annotation.Annotation;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the mesh adds to Jackson for user values. It packs primitive arrays, and refuses fields
- * whose values Jackson would change. It also restricts the places where Jackson reads the name of a
- * class, and would initialize any class: the type Class, and {@code @JsonTypeInfo(use = CLASS)}.
+ * What the mesh adds to Jackson for user values. It packs primitive arrays, keeps the order of
+ * collections, and has the {@link ValueRules} refuse what would not arrive as it is. It also
+ * restricts the places where Jackson reads the name of a class, and would initialize any class: the
+ * type Class, and {@code @JsonTypeInfo(use = CLASS)}.
  */
 final class ValueModule extends SimpleModule {
   private static final long serialVersionUID = 1L;
@@ -42,6 +58,9 @@ final class ValueModule extends SimpleModule {
           Exception.class,
           RuntimeException.class);
 
+  static final String KEY_REMEDY =
+      "use strings, numbers or enums as keys, give the key a @JsonValue string and a constructor for it, or send a list of records";
+
   private final transient AllowedTypes types;
 
   ValueModule(AllowedTypes types) {
@@ -56,8 +75,86 @@ final class ValueModule extends SimpleModule {
   public void setupModule(SetupContext context) {
     super.setupModule(context);
     ObjectMapper mapper = context.getOwner();
-    context.addBeanSerializerModifier(new FieldCheck(mapper));
+    Receiver receiver = new Receiver(mapper);
+    context.addBeanSerializerModifier(new FieldCheck(receiver));
+    context.addBeanDeserializerModifier(new Readers());
+    context.addValueInstantiators(ValueModule::keepingOrder);
+    mapper.setSerializerProvider(
+        new CheckingProvider(new ValueRules(receiver), types, mapper.getSerializerProvider()));
     mapper.setTypeFactory(mapper.getTypeFactory().withClassLoader(new AllowedClasses()));
+  }
+
+  /**
+   * Returns whether a type is or contains a {@link #GUESSED} one. Skips Scala's containers, because
+   * List[Int] compiles to a list of Object.
+   */
+  static boolean isGuessed(JavaType type) {
+    return type != null
+        && !type.getRawClass().getName().startsWith("scala.")
+        && (GUESSED.contains(type.getRawClass())
+            || isGuessed(type.getKeyType())
+            || isGuessed(type.getContentType()));
+  }
+
+  /** Replaces the hashed collections that Jackson creates with those that keep their order. */
+  private static ValueInstantiator keepingOrder(
+      DeserializationConfig config, BeanDescription bean, ValueInstantiator jacksons) {
+    Class<?> type = bean.getBeanClass();
+    if (type != HashSet.class && type != HashMap.class) {
+      return jacksons;
+    }
+    return new ValueInstantiator.Delegating(jacksons) {
+      private static final long serialVersionUID = 1L;
+
+      @Override
+      public Object createUsingDefault(DeserializationContext context) {
+        return type == HashSet.class ? new LinkedHashSet<>() : new LinkedHashMap<>();
+      }
+
+      @Override
+      public ValueInstantiator createContextual(
+          DeserializationContext context, BeanDescription bean) {
+        return this;
+      }
+    };
+  }
+
+  /** Adds the mesh's forms to Jackson's own deserializers, and leaves the application's alone. */
+  private static final class Readers extends BeanDeserializerModifier {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public JsonDeserializer<?> modifyDeserializer(
+        DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> reader) {
+      Class<? extends Surrogate> surrogate = Surrogate.TYPES.get(bean.getBeanClass());
+      return surrogate == null || ValueRules.isConfigured(reader)
+          ? reader
+          : new Surrogate.Reader(reader, surrogate);
+    }
+
+    @Override
+    public JsonDeserializer<?> modifyCollectionDeserializer(
+        DeserializationConfig config,
+        CollectionType type,
+        BeanDescription bean,
+        JsonDeserializer<?> reader) {
+      return withKinds(type, reader);
+    }
+
+    @Override
+    public JsonDeserializer<?> modifyMapDeserializer(
+        DeserializationConfig config,
+        MapType type,
+        BeanDescription bean,
+        JsonDeserializer<?> reader) {
+      return withKinds(type, reader);
+    }
+
+    private static JsonDeserializer<?> withKinds(JavaType type, JsonDeserializer<?> reader) {
+      return JdkValues.isJdk(type.getRawClass()) && !ValueRules.isConfigured(reader)
+          ? new CollectionForms.Reader(reader, type)
+          : reader;
+    }
   }
 
   /**
@@ -80,16 +177,18 @@ final class ValueModule extends SimpleModule {
     }
   }
 
+  /** Refuses a class by the declared types of its fields, and gives each field its {@link Slot}. */
   private static final class FieldCheck extends BeanSerializerModifier {
     private static final long serialVersionUID = 1L;
 
-    private static final String KEY_REMEDY =
-        "use strings, numbers or enums as keys, give the key a @JsonValue string and a constructor for it, or send a list of records";
+    /** The annotations with which the application decides how a field is sent. */
+    private static final List<Class<? extends Annotation>> CONFIGURING =
+        List.of(JsonSerialize.class, JsonDeserialize.class, JsonFormat.class, JsonUnwrapped.class);
 
-    private final ObjectMapper mapper;
+    private final transient Receiver receiver;
 
-    FieldCheck(ObjectMapper mapper) {
-      this.mapper = mapper;
+    FieldCheck(Receiver receiver) {
+      this.receiver = receiver;
     }
 
     @Override
@@ -98,6 +197,7 @@ final class ValueModule extends SimpleModule {
       if (bean.getBeanClass().isHidden()) {
         throw new IllegalArgumentException("it contains a lambda; send a record that describes it");
       }
+      Optional<JsonDeserializer<Object>> ofBean = receiver.findReader(bean.getType());
       for (BeanPropertyWriter field : fields) {
         JsonDeserialize reader = field.getAnnotation(JsonDeserialize.class);
         if (isGuessed(field.getType())
@@ -106,14 +206,33 @@ final class ValueModule extends SimpleModule {
           throw refusal(
               bean,
               field,
-              "whose content would lose its class; declare an exact type or a sealed interface,"
-                  + " or add @JsonTypeInfo");
+              "whose content would lose its class; " + remedyForVague(field.getType()));
         }
         if (hasUnreadableKeys(field.getType()) && (reader == null || !readsKeys(reader))) {
           throw refusal(bean, field, "whose keys can't be read from text; " + KEY_REMEDY);
         }
+        declaredType(field, ofBean)
+            .ifPresent(type -> field.setInternalSetting(Slot.class, Slot.ofField(type)));
       }
       return fields;
+    }
+
+    /**
+     * Returns the type as which the receiver reads a field. Returns empty if it skips the field, as
+     * it does the result of a getter without a field, or if the application reads it.
+     */
+    private static Optional<JavaType> declaredType(
+        BeanPropertyWriter field, Optional<JsonDeserializer<Object>> ofBean) {
+      if (CONFIGURING.stream().anyMatch(annotation -> field.getAnnotation(annotation) != null)) {
+        return Optional.empty();
+      }
+      if (ofBean.isEmpty()) {
+        return Optional.of(field.getType());
+      }
+      return ofBean.get() instanceof BeanDeserializer reader
+          ? Optional.ofNullable(reader.findProperty(field.getFullName()))
+              .map(SettableBeanProperty::getType)
+          : Optional.empty();
     }
 
     /**
@@ -125,11 +244,23 @@ final class ValueModule extends SimpleModule {
         SerializationConfig config, JavaType key, BeanDescription bean, JsonSerializer<?> writer) {
       if (writer instanceof StdKeySerializers.Default
           && key.getRawClass().getClassLoader() != null
-          && keyReader(key).filter(StdKeyDeserializer.class::isInstance).isPresent()) {
+          && receiver.keyReader(key).filter(StdKeyDeserializer.class::isInstance).isPresent()) {
         throw new IllegalArgumentException(
             "a %s would change as a key of a map; %s".formatted(key.toCanonical(), KEY_REMEDY));
       }
       return writer;
+    }
+
+    private static String remedyForVague(JavaType type) {
+      if (type.isTypeOrSubTypeOf(ByteString.class)) {
+        return "send its toArray()";
+      }
+      if (type.isThrowable()) {
+        return "send its text";
+      }
+      return type.getContentType() != null && isGuessed(type.getContentType())
+          ? remedyForVague(type.getContentType())
+          : "declare an exact type or a sealed interface, or add @JsonTypeInfo";
     }
 
     private static IllegalArgumentException refusal(
@@ -143,21 +274,9 @@ final class ValueModule extends SimpleModule {
                   reason));
     }
 
-    /**
-     * Returns whether a type is or contains a {@link #GUESSED} one. Skips Scala's containers,
-     * because List[Int] compiles to a list of Object.
-     */
-    private static boolean isGuessed(JavaType type) {
-      return type != null
-          && !type.getRawClass().getName().startsWith("scala.")
-          && (GUESSED.contains(type.getRawClass())
-              || isGuessed(type.getKeyType())
-              || isGuessed(type.getContentType()));
-    }
-
     private boolean hasUnreadableKeys(JavaType type) {
       return type != null
-          && ((type.isMapLikeType() && keyReader(type.getKeyType()).isEmpty())
+          && ((type.isMapLikeType() && receiver.keyReader(type.getKeyType()).isEmpty())
               || hasUnreadableKeys(type.getContentType()));
     }
 
@@ -165,17 +284,6 @@ final class ValueModule extends SimpleModule {
       return reader.keyUsing() != KeyDeserializer.None.class
           || reader.using() != JsonDeserializer.None.class
           || reader.converter() != Converter.None.class;
-    }
-
-    private Optional<KeyDeserializer> keyReader(JavaType key) {
-      try {
-        return Optional.of(
-            ((DefaultDeserializationContext) mapper.getDeserializationContext())
-                .createDummyInstance(mapper.getDeserializationConfig())
-                .findKeyDeserializer(key, null));
-      } catch (JsonMappingException e) {
-        return Optional.empty();
-      }
     }
   }
 }

@@ -1,0 +1,136 @@
+package io.rankmesh.internal.wire;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * A record that is sent in place of a value that Jackson's own form would change. It is written
+ * inside an array, which a version without that record refuses instead of misreading it.
+ */
+interface Surrogate {
+  /** The surrogate for each declared type. */
+  Map<Class<?>, Class<? extends Surrogate>> TYPES =
+      Map.of(
+          ByteBuffer.class, OfBuffer.class,
+          Pattern.class, OfPattern.class,
+          InetAddress.class, OfAddress.class);
+
+  Object original() throws IOException;
+
+  /** A buffer, with its bytes up to the limit. */
+  record OfBuffer(boolean isLittleEndian, int position, byte[] bytes) implements Surrogate {
+    @Override
+    public Object original() {
+      return ByteBuffer.wrap(bytes)
+          .position(position)
+          .order(isLittleEndian ? ByteOrder.LITTLE_ENDIAN : ByteOrder.BIG_ENDIAN);
+    }
+  }
+
+  record OfPattern(String text, int flags) implements Surrogate {
+    @Override
+    public Object original() {
+      return Pattern.compile(text, flags);
+    }
+  }
+
+  /** An address with a name, of which Jackson would send only the name. */
+  record OfAddress(String name, byte[] address) implements Surrogate {
+    @Override
+    public Object original() throws IOException {
+      return InetAddress.getByAddress(name, address);
+    }
+  }
+
+  /** Returns the surrogate of a value, or empty if Jackson's form keeps it as it is. */
+  private static Optional<Surrogate> of(Object value, JsonGenerator out) throws IOException {
+    return switch (value) {
+      case ByteBuffer buffer
+          when buffer.position() > 0 || buffer.order() != ByteOrder.BIG_ENDIAN -> {
+        byte[] bytes = new byte[buffer.limit()];
+        buffer.get(0, bytes);
+        yield Optional.of(
+            new OfBuffer(buffer.order() != ByteOrder.BIG_ENDIAN, buffer.position(), bytes));
+      }
+      case Pattern pattern when SerialForm.flags(pattern) != 0 || pattern.pattern().isEmpty() ->
+          Optional.of(new OfPattern(pattern.pattern(), SerialForm.flags(pattern)));
+      case Inet6Address address when address.getHostAddress().contains("%") ->
+          throw Guard.refusal(
+              out,
+              "the scope of a java.net.Inet6Address names an interface of this machine; send its text");
+      // Unlike getHostName, toString does not look up a missing name.
+      case InetAddress address when !address.toString().startsWith("/") ->
+          Optional.of(new OfAddress(address.getHostName(), address.getAddress()));
+
+      default -> Optional.empty();
+    };
+  }
+
+  /** Returns the serializer for a slot whose declared type has a surrogate. */
+  static Optional<JsonSerializer<Object>> writer(ValueRules.Use use) throws JsonMappingException {
+    if (!TYPES.containsKey(use.slot().declared().getRawClass())) {
+      return Optional.empty();
+    }
+    JsonSerializer<Object> jacksons = use.writer();
+    return Optional.of(
+        new JsonSerializer<>() {
+          @Override
+          public void serialize(Object value, JsonGenerator out, SerializerProvider provider)
+              throws IOException {
+            Optional<Surrogate> surrogate = of(value, out);
+            if (surrogate.isEmpty()) {
+              jacksons.serialize(value, out, provider);
+              return;
+            }
+            out.writeStartArray();
+            provider.defaultSerializeValue(surrogate.get(), out);
+            out.writeEndArray();
+          }
+        });
+  }
+
+  /** Reads a surrogate, or else Jackson's form. */
+  final class Reader extends DelegatingDeserializer {
+    private static final long serialVersionUID = 1L;
+
+    private final Class<? extends Surrogate> type;
+
+    Reader(JsonDeserializer<?> jacksons, Class<? extends Surrogate> type) {
+      super(jacksons);
+      this.type = type;
+    }
+
+    @Override
+    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> jacksons) {
+      return new Reader(jacksons, type);
+    }
+
+    @Override
+    public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
+      if (!in.hasToken(JsonToken.START_ARRAY)) {
+        return super.deserialize(in, context);
+      }
+      in.nextToken();
+      Surrogate surrogate = context.readValue(in, type);
+      if (in.nextToken() != JsonToken.END_ARRAY) {
+        return context.reportInputMismatch(this, "malformed %s", handledType().getName());
+      }
+      return surrogate.original();
+    }
+  }
+}
