@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +41,12 @@ final class CollectionForms {
 
   private static final List<CollectionKind> TAGGED =
       List.of(
-          CollectionKind.SET, CollectionKind.ENUM, CollectionKind.SORTED, CollectionKind.REVERSED);
+          CollectionKind.SET,
+          CollectionKind.ENUM,
+          CollectionKind.SORTED,
+          CollectionKind.REVERSED,
+          CollectionKind.HEAP,
+          CollectionKind.HEAP_REVERSED);
 
   private CollectionForms() {}
 
@@ -97,6 +103,9 @@ final class CollectionForms {
     private final JavaType declared;
     private final CollectionKind usual;
 
+    /** Whether the declared type has methods that depend on a comparator, such as first or poll. */
+    private final boolean showsOrder;
+
     /** The last class whose objects all have the usual kind. Threads may overwrite each other. */
     private @Nullable Class<?> known;
 
@@ -104,6 +113,7 @@ final class CollectionForms {
       super(elements, (_, _, _) -> {});
       this.declared = declared;
       this.usual = CollectionKind.ofDeclared(declared.getRawClass());
+      this.showsOrder = usual == CollectionKind.SORTED || declared.isTypeOrSubTypeOf(Queue.class);
     }
 
     @Override
@@ -119,7 +129,7 @@ final class CollectionForms {
           known = value.getClass();
         }
         writer.serialize(value, out, provider);
-      } else if (TAGGED.contains(kind) && usual != CollectionKind.SORTED) {
+      } else if (TAGGED.contains(kind) && !showsOrder) {
         if (out instanceof CBORGenerator cbor) {
           cbor.writeTag(FIRST_TAG + kind.ordinal());
         }

@@ -82,7 +82,7 @@ enum CollectionKind {
           """
           (java\\.util\\.(ImmutableCollections|Collections|AbstractMap|ArrayDeque|Hashtable|Properties
             |(Linked)?Hash(Set|Map)|Tree(Set|Map)|EnumMap|(Regular|Jumbo)EnumSet|PriorityQueue
-            |ReverseOrder(Deque|SortedSet|SortedMap)View|SequencedMap)
+            |ReverseOrder(Deque|SortedSet|SortedMap)View|SequencedMap|\\w+HashMap\\$Values)
           |java\\.util\\.concurrent\\.(Concurrent\\w+|CopyOnWriteArraySet|\\w+Blocking(Queue|Deque)
             |LinkedTransferQueue)
           |java\\.lang\\.ProcessEnvironment
