@@ -191,7 +191,7 @@ class ChangedValuesTest {
         arguments(new OfBits(new BitSet()), "field it: ", "toLongArray"),
         arguments(new OfRandom(new Random(1)), "field it: ", "send a seed"),
         arguments(new OfAdder(new LongAdder()), "field it: ", "as a long"),
-        arguments(new OfStream(Stream.generate(() -> 1)), "field it: ", "in a List"),
+        arguments(new OfStream(Stream.of(1)), "field it: ", "in a List"),
         arguments(new OfIterator(List.of(1).iterator()), "field it: ", "in a List"),
         arguments(new OfFailure(new IOException()), "field it: ", "send its text"),
         arguments(new OfDone(Done.done()), "field it: ", "a record of your own"),

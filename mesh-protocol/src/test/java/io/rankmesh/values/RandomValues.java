@@ -401,6 +401,7 @@ final class RandomValues {
               List.of(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 1)),
               List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1)),
               List.of(Pattern.compile(""), Pattern.compile(" c "), Pattern.compile("h(?i)OST")),
+              List.of(Pattern.compile("(?i)host"), Pattern.compile("(?i) c ", Pattern.COMMENTS)),
               List.of(Pattern.compile("a", Pattern.CASE_INSENSITIVE)),
               List.of(Pattern.compile("h(?-i)ost", Pattern.CASE_INSENSITIVE)),
               List.of(new File("/a/../b"), new File("relative"), new File("/a "), Path.of("/a b")),

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Sends random values, and compares what the original and the copy do. */
 class ValuesPropertyTest {
-  private static final int SAMPLES = Integer.getInteger("samples", 60);
+  private static final int SAMPLES = 60;
 
   /** Classes whose order of iteration is unspecified once they change. */
   private static final Pattern UNORDERED =

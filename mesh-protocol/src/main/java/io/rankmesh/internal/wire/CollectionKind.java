@@ -1,7 +1,6 @@
 package io.rankmesh.internal.wire;
 
 import com.fasterxml.jackson.databind.JavaType;
-import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Properties;
-import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -157,7 +155,7 @@ enum CollectionKind {
     return family == Family.PLAIN || family == Family.SET;
   }
 
-  static CollectionKind of(Object value) throws Unsupported, IOException {
+  static CollectionKind of(Object value) throws Unsupported {
     return switch (FAMILIES.get(value.getClass())) {
       case PLAIN -> PLAIN;
       case SET -> SET;
@@ -167,17 +165,33 @@ enum CollectionKind {
     };
   }
 
-  private static CollectionKind ofView(Object view) throws Unsupported, IOException {
-    Object behind = SerialForm.behind(view);
-    CollectionKind kind =
-        behind instanceof Collection || behind instanceof Map ? of(behind) : PLAIN;
-    if (view instanceof Collection<?> elements && (kind == PLAIN || kind == ACCESS_ORDER)) {
-      boolean isSet =
-          view instanceof Set || elements.spliterator().hasCharacteristics(Spliterator.DISTINCT);
-      return isSet ? SET : PLAIN;
+  /** A view hides what it wraps, but passes on the spliterator of that. */
+  private static CollectionKind ofView(Object view) throws Unsupported {
+    Collection<?> keys = view instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) view;
+    Spliterator<?> behind = keys.spliterator();
+    String source = behind.getClass().getName();
+    if (source.startsWith("java.util.IdentityHashMap$Key")
+        || source.startsWith("java.util.WeakHashMap$Key")) {
+      throw new Unsupported(view, "wraps a map that would arrive as another kind");
     }
-    // Only a queue shows that it is a heap.
-    return (kind == HEAP || kind == HEAP_REVERSED) && !(view instanceof Queue) ? PLAIN : kind;
+    if (source.startsWith("java.util.TreeMap")
+        && source.contains("Descending")
+        && behind.hasCharacteristics(Spliterator.DISTINCT)) {
+      throw new Unsupported(view, "hides its comparator");
+    }
+    String name = view.getClass().getName();
+    if (behind.hasCharacteristics(Spliterator.SORTED) && !source.contains("Entry")) {
+      return sortedBy(view, behind.getComparator());
+    }
+    // This is the usual form of a cache, which reorders and evicts its entries.
+    if (((view instanceof Map && !name.contains("Unmodifiable")) || name.contains("SetFromMap"))
+        && keys.iterator().getClass().getName().startsWith("java.util.LinkedHashMap")) {
+      throw new Unsupported(view, "hides the order of its LinkedHashMap");
+    }
+    return view instanceof Collection
+            && (view instanceof Set || behind.hasCharacteristics(Spliterator.DISTINCT))
+        ? SET
+        : PLAIN;
   }
 
   private static CollectionKind ofVarying(Object value) throws Unsupported {

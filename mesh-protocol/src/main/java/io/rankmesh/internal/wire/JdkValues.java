@@ -150,9 +150,9 @@ final class JdkValues {
           Map.entry(Iterator.class, "send its elements in a List"),
           Map.entry(Iterable.class, "send its elements in a List"));
 
-  private final Receiver receiver;
+  private final ValueReceiver receiver;
 
-  JdkValues(Receiver receiver) {
+  JdkValues(ValueReceiver receiver) {
     this.receiver = receiver;
   }
 

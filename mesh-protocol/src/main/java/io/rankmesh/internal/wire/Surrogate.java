@@ -43,6 +43,8 @@ interface Surrogate {
   }
 
   record OfPattern(String text, int flags) implements Surrogate {
+    private static final Pattern LATE_FLAGS = Pattern.compile("(?s).\\(\\?[a-zA-Z-]+\\)");
+
     @Override
     public Object original() {
       return Pattern.compile(text, flags);
@@ -67,8 +69,7 @@ interface Surrogate {
         yield Optional.of(
             new OfBuffer(buffer.order() != ByteOrder.BIG_ENDIAN, buffer.position(), bytes));
       }
-      case Pattern pattern when SerialForm.flags(pattern) != 0 || pattern.pattern().isEmpty() ->
-          Optional.of(new OfPattern(pattern.pattern(), SerialForm.flags(pattern)));
+      case Pattern pattern -> ofPattern(pattern, out);
       case Inet6Address address when address.getHostAddress().contains("%") ->
           throw Guard.refusal(
               out,
@@ -79,6 +80,22 @@ interface Surrogate {
 
       default -> Optional.empty();
     };
+  }
+
+  private static Optional<Surrogate> ofPattern(Pattern pattern, JsonGenerator out)
+      throws IOException {
+    String text = pattern.pattern();
+    // flags() returns those at the end of the pattern, so it tells nothing about an earlier part.
+    if (OfPattern.LATE_FLAGS.matcher(text).find()) {
+      throw Guard.refusal(
+          out,
+          "a java.util.regex.Pattern that changes its flags after its start hides the first ones; use a group such as (?i:text)");
+    }
+    int ofText = text.startsWith("(?") ? Pattern.compile(text).flags() : 0;
+    // Jackson reads an empty text as null.
+    return pattern.flags() == ofText && !text.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new OfPattern(text, pattern.flags()));
   }
 
   /** Returns the serializer for a slot whose declared type has a surrogate. */

@@ -50,9 +50,9 @@ final class UserClasses {
   /** A field that is written by a getter which may return something else. */
   private record Derived(Field field, Method getter) {}
 
-  private final Receiver receiver;
+  private final ValueReceiver receiver;
 
-  UserClasses(Receiver receiver) {
+  UserClasses(ValueReceiver receiver) {
     this.receiver = receiver;
   }
 
@@ -124,7 +124,7 @@ final class UserClasses {
         || creator.canCreateFromBoolean()
         || creator.canCreateFromBigInteger()
         || creator.canCreateFromBigDecimal()
-        || !value.getType().isFinal() && !value.getType().isCollectionLikeType()) {
+        || (!value.getType().isFinal() && !value.getType().isCollectionLikeType())) {
       return use.lookup()
           .find(
               Optional.of(value.getType())
@@ -169,7 +169,7 @@ final class UserClasses {
     return new Guard(
         writer,
         (value, out, provider) -> {
-          if (!Receiver.isTrial(out)) {
+          if (!ValueReceiver.isTrial(out)) {
             new Trial(writer, reader, derived, lacksArgument).check(value, out, provider);
           }
         });
@@ -313,7 +313,7 @@ final class UserClasses {
           Object held = each.field().get(value);
           // A getter may fill in a default for null.
           if (!receiver.areAlike(each.getter().invoke(value), each.getter().invoke(copy.get()))
-              || held != null && !receiver.areAlike(held, each.field().get(copy.get()))) {
+              || (held != null && !receiver.areAlike(held, each.field().get(copy.get())))) {
             throw Guard.refusal(
                 out,
                 "the field %s of %s would change, because %s() returns another value; give that method another name"

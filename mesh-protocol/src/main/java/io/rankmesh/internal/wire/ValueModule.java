@@ -75,7 +75,7 @@ final class ValueModule extends SimpleModule {
   public void setupModule(SetupContext context) {
     super.setupModule(context);
     ObjectMapper mapper = context.getOwner();
-    Receiver receiver = new Receiver(mapper);
+    ValueReceiver receiver = new ValueReceiver(mapper);
     context.addBeanSerializerModifier(new FieldCheck(receiver));
     context.addBeanDeserializerModifier(new Readers());
     context.addValueInstantiators(ValueModule::keepingOrder);
@@ -185,9 +185,9 @@ final class ValueModule extends SimpleModule {
     private static final List<Class<? extends Annotation>> CONFIGURING =
         List.of(JsonSerialize.class, JsonDeserialize.class, JsonFormat.class, JsonUnwrapped.class);
 
-    private final transient Receiver receiver;
+    private final transient ValueReceiver receiver;
 
-    FieldCheck(Receiver receiver) {
+    FieldCheck(ValueReceiver receiver) {
       this.receiver = receiver;
     }
 

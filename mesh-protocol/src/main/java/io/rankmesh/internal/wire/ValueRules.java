@@ -64,11 +64,11 @@ final class ValueRules {
     }
   }
 
-  private final Receiver receiver;
+  private final ValueReceiver receiver;
   private final JdkValues jdk;
   private final UserClasses users;
 
-  ValueRules(Receiver receiver) {
+  ValueRules(ValueReceiver receiver) {
     this.receiver = receiver;
     this.jdk = new JdkValues(receiver);
     this.users = new UserClasses(receiver);
@@ -81,17 +81,18 @@ final class ValueRules {
       return Guard.refusing("it contains a lambda; send a record that describes it");
     }
     // Another type than the declared one is the result of the application's converter or getter.
-    if (SELF_DESCRIBING.contains(actual) && declared.hasRawClass(actual)
+    if ((SELF_DESCRIBING.contains(actual) && declared.hasRawClass(actual))
         || actual.isPrimitive()
         || !declared.isTypeOrSuperTypeOf(actual)) {
       return use.writer();
     }
-    Optional<Receiver.TypeIds> ids = receiver.typeIds(use.slot(), use.property());
+    Optional<ValueReceiver.TypeIds> ids = receiver.typeIds(use.slot(), use.property());
     return ids.isPresent() ? named(use, ids.get()) : readAs(use, declared);
   }
 
   /** Checks a value whose class the message names. */
-  private JsonSerializer<Object> named(Use use, Receiver.TypeIds ids) throws JsonMappingException {
+  private JsonSerializer<Object> named(Use use, ValueReceiver.TypeIds ids)
+      throws JsonMappingException {
     Class<?> actual = use.actual();
     if (SELF_DESCRIBING.contains(actual)) {
       return use.writer();
@@ -154,7 +155,7 @@ final class ValueRules {
           found.orElse(null) instanceof BeanDeserializer bean
               && bean.getValueInstantiator().canInstantiate()
               && (Modifier.isAbstract(arrives.getModifiers())
-                  || hasJsonValue && UserClasses.hasFactory(bean));
+                  || (hasJsonValue && UserClasses.hasFactory(bean)));
       return hasFactory ? use.writer() : Guard.refusing(lostClass(actual, arrives));
     }
     if (actual.isEnum()) {
@@ -206,7 +207,7 @@ final class ValueRules {
   }
 
   static boolean isConfigured(JsonDeserializer<?> reader) {
-    return !Receiver.isStandard(reader)
+    return !ValueReceiver.isStandard(reader)
         || reader instanceof BuilderBasedDeserializer
         || reader instanceof StdDelegatingDeserializer;
   }
@@ -225,7 +226,8 @@ final class ValueRules {
       }
     }
     return rawWriter(use)
-        .filter(writer -> !Receiver.isStandard(writer) || writer instanceof StdDelegatingSerializer)
+        .filter(writer ->
+            !ValueReceiver.isStandard(writer) || writer instanceof StdDelegatingSerializer)
         .isPresent();
   }
 
@@ -247,7 +249,9 @@ final class ValueRules {
           "a key of the type %s can't be read from text; %s"
               .formatted(type.getTypeName(), ValueModule.KEY_REMEDY));
     }
-    if (!Receiver.isStandard(writer) || !Receiver.isStandard(reader.get()) || type.isEnum()) {
+    if (!ValueReceiver.isStandard(writer)
+        || !ValueReceiver.isStandard(reader.get())
+        || type.isEnum()) {
       return writer;
     }
     if (JdkValues.isJdk(type)) {

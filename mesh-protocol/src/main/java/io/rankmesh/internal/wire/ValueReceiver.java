@@ -29,7 +29,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the sender what a receiver with the same classes and settings would do. */
-final class Receiver {
+final class ValueReceiver {
   /** The output of a value that is only written to be read again. */
   private static final class Trial extends ByteArrayOutputStream {}
 
@@ -38,7 +38,7 @@ final class Receiver {
 
   private final ObjectMapper mapper;
 
-  Receiver(ObjectMapper mapper) {
+  ValueReceiver(ObjectMapper mapper) {
     this.mapper = mapper;
   }
 
@@ -48,7 +48,7 @@ final class Receiver {
     return name.startsWith("com.fasterxml.jackson.databind.")
         || name.startsWith("com.fasterxml.jackson.datatype.jdk8.")
         || name.startsWith("com.fasterxml.jackson.datatype.jsr310.")
-        || part.getClass().getPackage() == Receiver.class.getPackage();
+        || part.getClass().getPackage() == ValueReceiver.class.getPackage();
   }
 
   private DefaultDeserializationContext context() {
