@@ -158,7 +158,7 @@ final class JdkValues {
 
   static boolean isJdk(Class<?> type) {
     ClassLoader loader = type.getClassLoader();
-    return loader == null || loader == ClassLoader.getPlatformClassLoader();
+    return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
   }
 
   /** Returns why a class is not sent, and what to do. */

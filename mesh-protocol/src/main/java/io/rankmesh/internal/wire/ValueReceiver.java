@@ -48,7 +48,7 @@ final class ValueReceiver {
     return name.startsWith("com.fasterxml.jackson.databind.")
         || name.startsWith("com.fasterxml.jackson.datatype.jdk8.")
         || name.startsWith("com.fasterxml.jackson.datatype.jsr310.")
-        || part.getClass().getPackage() == ValueReceiver.class.getPackage();
+        || part.getClass().getPackageName().equals(ValueReceiver.class.getPackageName());
   }
 
   private DefaultDeserializationContext context() {
