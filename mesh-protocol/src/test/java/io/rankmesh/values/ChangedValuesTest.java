@@ -81,7 +81,10 @@ class ChangedValuesTest {
 
   record OfQueue(BlockingQueue<String> it) implements MeshSerializable {}
 
-  record OfOptional(Optional<String> it) implements MeshSerializable {}
+  record OfOptional(Optional<String> it, OptionalLong number, Optional<String> last)
+      implements MeshSerializable {}
+
+  record OfOptionals(List<Optional<String>> it) implements MeshSerializable {}
 
   record OfBuffer(ByteBuffer it) implements MeshSerializable {}
 
@@ -186,7 +189,8 @@ class ChangedValuesTest {
         arguments(new OfMap(new IdentityHashMap<>()), "field it: ", "IdentityHashMap would"),
         arguments(new OfMap(new WeakHashMap<>()), "field it: ", "WeakHashMap would"),
         arguments(new OfQueue(new LinkedBlockingQueue<>()), "field it: ", "can't create"),
-        arguments(new OfOptional(null), "field it: ", "send an empty one"),
+        arguments(
+            new OfOptionals(Collections.singletonList(null)), "field it: ", "send an empty one"),
         arguments(new OfFloats(FloatBuffer.allocate(1)), "field it: ", "send a primitive array"),
         arguments(new OfBits(new BitSet()), "field it: ", "toLongArray"),
         arguments(new OfRandom(new Random(1)), "field it: ", "send a seed"),
@@ -276,6 +280,8 @@ class ChangedValuesTest {
         new Configured(ByLength.byLength("bb", "c"), new Closed(1), 2L, new Price()),
         names,
         new OfFloats(null),
+        new OfOptional(null, null, Optional.empty()),
+        new OfOptional(Optional.empty(), OptionalLong.empty(), null),
         new OfMap(
             new HashMap<>() {
               {

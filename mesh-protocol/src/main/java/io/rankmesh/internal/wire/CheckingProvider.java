@@ -110,13 +110,10 @@ final class CheckingProvider extends DefaultSerializerProvider {
   @Override
   public JsonSerializer<Object> findNullValueSerializer(@Nullable BeanProperty property)
       throws JsonMappingException {
-    Optional<String> refusal =
-        Slot.find(property)
-            .filter(Slot::isField)
-            .map(Slot::declared)
-            .flatMap(JdkValues::nullRefusal);
-    return refusal.isPresent()
-        ? Guard.refusing(refusal.get())
+    return Slot.find(property)
+            .filter(slot -> slot.isField() && JdkValues.writesEmptyAsNull(slot.declared()))
+            .isPresent()
+        ? new TaggedNull()
         : super.findNullValueSerializer(property);
   }
 

@@ -174,9 +174,13 @@ final class JdkValues {
         .orElse("send its data in a record");
   }
 
-  /** Returns why null can't be sent as the given type, if it can't. */
-  static Optional<String> nullRefusal(JavaType declared) {
-    return EMPTY_AS_NULL.contains(declared.getRawClass())
+  static boolean writesEmptyAsNull(JavaType declared) {
+    return EMPTY_AS_NULL.contains(declared.getRawClass());
+  }
+
+  /** Returns why null can't be an element of the given type, if it can't. */
+  private static Optional<String> nullRefusal(JavaType declared) {
+    return writesEmptyAsNull(declared)
         ? Optional.of(
             "null would arrive as an empty %s; send an empty one"
                 .formatted(declared.getRawClass().getName()))

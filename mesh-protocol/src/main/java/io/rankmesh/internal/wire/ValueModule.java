@@ -26,6 +26,7 @@ import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.ser.std.StdKeySerializers;
 import com.fasterxml.jackson.databind.type.CollectionType;
 import com.fasterxml.jackson.databind.type.MapType;
+import com.fasterxml.jackson.databind.type.ReferenceType;
 import com.fasterxml.jackson.databind.util.Converter;
 import java.io.Serializable;
 import java.lang.annotation.Annotation;
@@ -148,6 +149,17 @@ final class ValueModule extends SimpleModule {
         BeanDescription bean,
         JsonDeserializer<?> reader) {
       return withKinds(type, reader);
+    }
+
+    @Override
+    public JsonDeserializer<?> modifyReferenceDeserializer(
+        DeserializationConfig config,
+        ReferenceType type,
+        BeanDescription bean,
+        JsonDeserializer<?> reader) {
+      return JdkValues.writesEmptyAsNull(type) && !ValueRules.isConfigured(reader)
+          ? new TaggedNull.Reader(reader)
+          : reader;
     }
 
     private static JsonDeserializer<?> withKinds(JavaType type, JsonDeserializer<?> reader) {
