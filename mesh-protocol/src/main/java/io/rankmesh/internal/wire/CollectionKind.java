@@ -218,6 +218,7 @@ enum CollectionKind {
   }
 
   /** No method tells the mode of a map, but a clone has the same one. */
+  @SuppressWarnings("NonApiType") // only this class has the mode
   private static boolean hasAccessOrder(LinkedHashMap<?, ?> map) {
     @SuppressWarnings("unchecked") // it is emptied first
     LinkedHashMap<Object, Object> probe = (LinkedHashMap<Object, Object>) map.clone();
