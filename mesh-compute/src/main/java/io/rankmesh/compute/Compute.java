@@ -14,9 +14,11 @@ import io.rankmesh.internal.compute.closure.Closure;
 import io.rankmesh.internal.compute.closure.CodeServer;
 import io.rankmesh.internal.compute.closure.CodeServer.Prepared;
 import io.rankmesh.internal.compute.closure.ShellClasses;
+import io.rankmesh.internal.compute.closure.Variable;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.compute.job.Job;
 import io.rankmesh.internal.compute.job.JobMember;
+import io.rankmesh.internal.compute.job.RankVariables;
 import io.rankmesh.internal.compute.task.ProgressBar;
 import io.rankmesh.internal.compute.task.TaskMap;
 import io.rankmesh.internal.concurrent.Callbacks;
@@ -33,7 +35,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs functions on the ranks of a world or slice. Immutable. No method waits for the ranks.
@@ -86,12 +90,13 @@ public final class Compute {
    *
    * <p>A call of {@link #map} stores its results there, on this node. A later run yields them
    * without computing them. Its stream throws {@link CheckpointException} at the first item that
-   * has changed.
+   * has changed. If only a file that an item names has changed, the item is computed again.
    *
-   * <p>The directory records what has produced it: the function and its captured values, the class
-   * path, and the files, variables and system properties of the world. If any of these has changed,
-   * the job or map fails. Rankmesh and its libraries do not count. The error says what has changed,
-   * and how to keep the work anyway. Give each job or map its own directory.
+   * <p>The directory records what has produced it: the function and its captured values, the static
+   * fields and variables that it reads, the class path, and the files, variables and system
+   * properties of the world. If any of these has changed, the job or map fails. Rankmesh and its
+   * libraries do not count. The error says what has changed, and how to keep the work anyway. Give
+   * each job or map its own directory.
    */
   public Compute withCheckpoints(Path directory, CheckpointOption... options) {
     List<String> accepted = ranks.unwrap(WorldClient.class).settings().acceptedChanges();
@@ -147,7 +152,8 @@ public final class Compute {
 
   /**
    * Calls a function on every rank, each on a thread of its own, and with its own copy of the
-   * captured values. Waits for ranks that are being restarted.
+   * captured values. The static fields that it only reads have the driver's values. Waits for ranks
+   * that are being restarted.
    *
    * <p>If a rank fails, the communication of the others throws, and a second later their threads
    * are interrupted. Cancelling the future interrupts them immediately. A function that neither
@@ -199,24 +205,54 @@ public final class Compute {
       Prepared prepared, boolean hasResult, BiFunction<GraphCodec, List<byte[]>, T> read) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Closure closure = prepared.closure().offer(ranks.system());
-    var spec = new JobMember.Spec(Claim.newRun(), closure, hasResult, location(prepared));
+    Optional<CheckpointLocation> location = location(prepared);
     CodeServer.get(ranks.system()).begin(prepared, result);
-    CompletableFuture<List<byte[]>> job = Job.start(ranks, spec, checkpointTimeout);
+    CompletableFuture<List<byte[]>> job = startJob(prepared, closure, hasResult, location);
     UnfinishedWork.get(ranks.system())
         .add(
             job,
             ranks
                 + ": the mesh is closing before a job has finished; wait for its future, such as with join()");
     job.thenApplyAsync(results -> read.apply(prepared.codec(), results), Callbacks.threads())
-        .whenComplete((value, failure) -> {
-          if (failure == null) {
-            result.complete(value);
-          } else {
-            result.completeExceptionally(Throwables.unwrap(failure));
-          }
-        });
+        .whenComplete((value, failure) -> complete(result, value, failure));
     Futures.always(result, () -> job.cancel(false));
     return result;
+  }
+
+  /** Starts the job, after asking a rank for the variables that its checkpoints record. */
+  private CompletableFuture<List<byte[]>> startJob(
+      Prepared function,
+      Closure closure,
+      boolean hasResult,
+      Optional<CheckpointLocation> location) {
+    Function<Optional<CheckpointLocation>, CompletableFuture<List<byte[]>>> start =
+        where ->
+            Job.start(
+                ranks,
+                new JobMember.Spec(Claim.newRun(), closure, hasResult, where),
+                checkpointTimeout);
+    List<Variable> variables = function.inputs().variables();
+    if (location.isEmpty() || variables.isEmpty()) {
+      return start.apply(location);
+    }
+    CompletableFuture<List<byte[]>> result = new CompletableFuture<>();
+    RankVariables.addTo(location.get(), variables, ranks)
+        .thenCompose(where -> {
+          var job = result.isDone() ? result : start.apply(Optional.of(where));
+          Futures.always(result, () -> job.cancel(false));
+          return job;
+        })
+        .whenComplete((values, failure) -> complete(result, values, failure));
+    return result;
+  }
+
+  private static <T> void complete(
+      CompletableFuture<T> result, T value, @Nullable Throwable failure) {
+    if (failure == null) {
+      result.complete(value);
+    } else {
+      result.completeExceptionally(Throwables.unwrap(failure));
+    }
   }
 
   /**
@@ -261,15 +297,22 @@ public final class Compute {
   }
 
   private Optional<CheckpointLocation> location(Prepared function) {
-    Map<String, String> ofWorld =
-        ranks.unwrap(WorldClient.class).watch().state().summary().inputs();
     return checkpoints.map(where ->
-        where.withProvenance(CodeServer.get(ranks.system()).provenance(function, ofWorld)));
+        where.withProvenance(CodeServer.get(ranks.system()).provenance(function, inputsOfWorld())));
+  }
+
+  private Map<String, String> inputsOfWorld() {
+    return ranks.unwrap(WorldClient.class).watch().state().summary().inputs();
   }
 
   private Prepared prepare(Object function) {
     try {
-      return CodeServer.get(ranks.system()).prepare(requireNonNull(function, "function"), ranks);
+      return CodeServer.get(ranks.system())
+          .prepare(
+              requireNonNull(function, "function"),
+              ranks,
+              inputsOfWorld(),
+              checkpoints.isPresent());
     } catch (IllegalStateException e) { // a terminated ActorSystem can't start the CodeServer
       Lifetime lifetime = Lifetime.get(ranks.system());
       throw lifetime.isEnding() ? lifetime.failure() : e;

@@ -546,7 +546,7 @@ class RecoveryTest {
 
     assertThat(
             code.provenance(
-                    code.prepare(withRate(1), world),
+                    code.prepare(withRate(1), world, Map.of(), false),
                     Map.of("variable RATE", "1", "shipped data", "2"))
                 .inputs()
                 .keySet())

@@ -50,6 +50,11 @@ final class ProvenanceFile {
    */
   private static final String VALUE = "value ";
 
+  /**
+   * The prefix of a static field or variable. Earlier builds take it for a value, and ignore it.
+   */
+  private static final String INPUT = VALUE + ProgramDigests.INPUT;
+
   private static final int MAX_NAMED_CHANGES = 8;
 
   private final CheckpointLocation location;
@@ -93,7 +98,7 @@ final class ProvenanceFile {
     claim.requireHeld();
     Optional<Change> change = Files.exists(file) ? change() : Optional.empty();
     change.ifPresent(this::requireAccepted);
-    if (change.isPresent() || Files.notExists(file) || !wholeJars(read()).isEmpty()) {
+    if (change.isPresent() || Files.notExists(file) || isIncomplete(read())) {
       String id = UUID.randomUUID().toString();
       Path draft = claim.path().resolve(NAME + "-" + id);
       try {
@@ -108,6 +113,16 @@ final class ProvenanceFile {
     }
     change.ifPresent(it ->
         LOG.warn("continuing the work in {} of a program that {}", location.path(), it.how()));
+  }
+
+  /**
+   * Returns whether the record of this same program lacks something, as those of earlier builds do.
+   */
+  private boolean isIncomplete(Properties stored) {
+    return !wholeJars(stored).isEmpty()
+        || location.provenance().values().keySet().stream()
+            .map(key -> VALUE + key)
+            .anyMatch(input -> input.startsWith(INPUT) && !stored.containsKey(input));
   }
 
   private Properties read() {
@@ -147,7 +162,7 @@ final class ProvenanceFile {
     String id = stored.getProperty(ID, "");
     stored.putAll(wholeJars(stored));
     List<String> changes = changes(stored, content(id));
-    if (changes.stream().allMatch(input -> input.startsWith(VALUE))) {
+    if (changes.stream().allMatch(ProvenanceFile::isOnlyAName)) {
       return Optional.empty();
     }
     return Optional.of(
@@ -167,6 +182,8 @@ final class ProvenanceFile {
         .distinct()
         .filter(input -> !Objects.equals(stored.get(input), own.get(input)))
         .filter(input -> own.containsKey(input) || !isOfMesh(input))
+        .filter(input ->
+            !input.startsWith(INPUT) || (stored.containsKey(input) && own.containsKey(input)))
         .filter(input -> !isRenamed(input, stored, own) && !isRenamed(input, own, stored))
         .sorted(
             Comparator.<String, Boolean>comparing(
@@ -174,6 +191,10 @@ final class ProvenanceFile {
                 .thenComparing(input -> input.startsWith("class "))
                 .thenComparing(Comparator.naturalOrder()))
         .toList();
+  }
+
+  private static boolean isOnlyAName(String input) {
+    return input.startsWith(VALUE) && !input.startsWith(INPUT);
   }
 
   private static boolean isOfMesh(String input) {
@@ -192,14 +213,15 @@ final class ProvenanceFile {
   private String describe(List<String> all, Properties stored) {
     List<String> values =
         all.stream()
-            .filter(input -> input.startsWith(VALUE) && stored.containsKey(input))
+            .filter(input -> isOnlyAName(input) && stored.containsKey(input))
             .map(input -> location.provenance().values().get(input.substring(VALUE.length())))
             .filter(Objects::nonNull)
             .map(NamedDigest::name)
             .toList();
     List<String> changes =
         all.stream()
-            .filter(input -> !input.startsWith(VALUE))
+            .filter(input -> !isOnlyAName(input))
+            .map(input -> input.startsWith(INPUT) ? input.substring(INPUT.length()) : input)
             .flatMap(input ->
                 input.equals(ALL_VALUES) && !values.isEmpty() ? values.stream() : Stream.of(input))
             .toList();

@@ -43,6 +43,9 @@ import org.slf4j.LoggerFactory;
  * indexes of all later records), the result and a checksum. Records are in order of completion; the
  * watermark tells a reader when to stop searching a file for an item. A file ends at its first
  * incomplete or damaged record, so the items from there on are computed again.
+ *
+ * <p>If an item names files, their stamps precede its result, in a record with the complement of
+ * its index. Earlier builds skip such a record, so the format has kept its version.
  */
 public final class StoredResults {
   private static final Logger LOG = LoggerFactory.getLogger(StoredResults.class);
@@ -58,12 +61,23 @@ public final class StoredResults {
   private @Nullable Writer writer; // null until the first result is added
   private boolean isClosed;
 
-  private record Found(long digest, Supplier<byte[]> result) {}
+  /**
+   * The result of an earlier run.
+   *
+   * @param stamps of the files that it depends on, if there are any and its build has stored them
+   * @param timeMillis when that run stored its last result
+   */
+  public record Stored(
+      Supplier<byte[]> result, Optional<Map<Long, Long>> stamps, long timeMillis) {}
+
+  private record Found(long digest, Stored stored) {}
 
   private final class Reader {
     private final RandomAccessFile file;
     private final DataInputStream in;
     private final long size;
+    private final long timeMillis;
+    private Optional<Map<Long, Long>> stamps = Optional.empty(); // for the next record
     private final Map<Long, Found> ahead = new HashMap<>();
     private long position;
     private long watermark;
@@ -75,6 +89,7 @@ public final class StoredResults {
               new DataInputStream(
                   new BufferedInputStream(new FileInputStream(path.toFile()), BUFFER_BYTES)));
       this.size = file.length();
+      this.timeMillis = Files.getLastModifiedTime(path).toMillis();
     }
 
     @Nullable Found take(long index) throws IOException {
@@ -105,8 +120,11 @@ public final class StoredResults {
         return false;
       }
       if (index >= wanted) {
-        ahead.put(index, new Found(digest, () -> read(file, start, length)));
+        ahead.put(
+            index,
+            new Found(digest, new Stored(() -> read(file, start, length), stamps, timeMillis)));
       }
+      stamps = index < 0 ? Optional.of(decode(result)) : Optional.empty();
       return true;
     }
   }
@@ -161,9 +179,9 @@ public final class StoredResults {
    * Returns the result that an earlier run has stored for an input item of {@code Compute.map}, if
    * any. Call it with ascending indexes.
    */
-  public synchronized Optional<Supplier<byte[]>> find(long index, long digest) {
+  public synchronized Optional<Stored> find(long index, long digest) {
     try {
-      Optional<Supplier<byte[]>> result = Optional.empty();
+      Optional<Stored> result = Optional.empty();
       for (Reader reader : isClosed ? List.<Reader>of() : readers()) {
         Found found = reader.take(index);
         if (found != null && result.isEmpty()) {
@@ -172,7 +190,7 @@ public final class StoredResults {
                 "item %s is not the one whose result is stored in %s; give the map the same items as before, or another directory"
                     .formatted(index, location.path()));
           }
-          result = Optional.of(found.result());
+          result = Optional.of(found.stored());
         }
       }
       return result;
@@ -205,12 +223,18 @@ public final class StoredResults {
    * #find} first.
    *
    * @param watermark a lower bound for the {@code index} of all later calls
+   * @param stamps of the files that the result depends on
    * @return a supplier that reads the result back, valid after {@link #flush}
    */
-  public synchronized Supplier<byte[]> add(long index, long digest, long watermark, byte[] result) {
+  public synchronized Supplier<byte[]> add(
+      long index, long digest, long watermark, byte[] result, Map<Long, Long> stamps) {
     try {
       if (writer == null) {
         writer = new Writer();
+      }
+      if (!stamps.isEmpty()) {
+        byte[] encoded = encode(stamps);
+        writer.add(header(~index, digest, Math.min(index, watermark), encoded), encoded);
       }
       return writer.add(header(index, digest, watermark, result), result);
     } catch (IOException e) {
@@ -268,6 +292,20 @@ public final class StoredResults {
     byte[] header = header(line.getLong(), line.getLong(), 0, none);
     ByteBuffer record = ByteBuffer.allocate(HEADER_BYTES + Integer.BYTES);
     return record.put(header).putInt(checksum(header, none)).array();
+  }
+
+  private static byte[] encode(Map<Long, Long> stamps) {
+    ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES * stamps.size());
+    stamps.forEach((file, stamp) -> bytes.putLong(file).putLong(stamp));
+    return bytes.array();
+  }
+
+  private static Map<Long, Long> decode(byte[] encoded) {
+    Map<Long, Long> stamps = new HashMap<>();
+    for (ByteBuffer bytes = ByteBuffer.wrap(encoded); bytes.hasRemaining(); ) {
+      stamps.put(bytes.getLong(), bytes.getLong());
+    }
+    return stamps;
   }
 
   private static byte[] header(long index, long digest, long watermark, byte[] result) {

@@ -91,6 +91,10 @@ final class ClassDigests {
         .map(jar -> new File(URLDecoder.decode(jar.group(1).replace("+", "%2B"), UTF_8)).toPath());
   }
 
+  boolean isInJar(String name) {
+    return entry(name).filter(entry -> entry.url().startsWith("jar:")).isPresent();
+  }
+
   /** Returns the digest of a class, or empty if the loader has no file for it. */
   Optional<Long> of(String name) {
     return entry(name).map(Entry::digest);

@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.internal.compute.transport.LargeValues;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * A serialized function with the values that it has captured.
@@ -16,6 +17,7 @@ import java.time.Duration;
  * @param version grows when the driver has redefined a class, as JShell does
  * @param isOfShell whether the function was typed into JShell
  * @param sessionTimeout how long a rank keeps the {@link Session} of a driver that is silent
+ * @param statics the static fields that the function reads, if any
  */
 @JsonTypeName("closure")
 public record Closure(
@@ -24,13 +26,20 @@ public record Closure(
     String source,
     int version,
     boolean isOfShell,
-    Duration sessionTimeout) {
+    Duration sessionTimeout,
+    Optional<StaticValues> statics) {
   /**
    * Returns a copy to send to the ranks, in which a large function is replaced by a reference. The
    * ranks can fetch the function until this closure is garbage collected.
    */
   public Closure offer(ActorSystem<?> system) {
     return new Closure(
-        LargeValues.offer(system, bytes), driver, source, version, isOfShell, sessionTimeout);
+        LargeValues.offer(system, bytes),
+        driver,
+        source,
+        version,
+        isOfShell,
+        sessionTimeout,
+        statics.map(own -> own.offer(system)));
   }
 }

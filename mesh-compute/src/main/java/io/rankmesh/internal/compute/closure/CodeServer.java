@@ -21,12 +21,14 @@ import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.shell.NestedJars;
+import java.io.File;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,6 +70,7 @@ public final class CodeServer implements Extension {
    */
   private final Set<String> discarded = ConcurrentHashMap.newKeySet();
 
+  private final StaticInputs statics = new StaticInputs();
   private int version;
 
   /** A message from a rank. */
@@ -122,13 +125,17 @@ public final class CodeServer implements Extension {
    * @param codec reads its results
    * @param states the keys of its RankLocals, which must not be garbage collected while it runs
    * @param variables the JShell variables that it and its initializers use
+   * @param inputs the static fields and environment variables that they use
+   * @param paths the Paths and Files that the function has captured
    */
   public record Prepared(
       Closure closure,
       Class<?> owner,
       GraphCodec codec,
       List<StateKey> states,
-      Set<ShellVariables.Value> variables) {}
+      Set<ShellVariables.Value> variables,
+      StaticInputs.Snapshot inputs,
+      List<Object> paths) {}
 
   /**
    * The serialized function with which a rank creates the value of a RankLocal.
@@ -136,19 +143,22 @@ public final class CodeServer implements Extension {
    * @param shellCode the digest of its JShell code when it was first sent, or 0. Later edits don't
    *     count, because the ranks may keep the value.
    * @param nested the keys of the RankLocals that it captures
+   * @param code where the search for its static fields starts
    */
   record Initializer(
       WeakReference<StateKey> key,
       byte[] bytes,
       long shellCode,
       List<StateKey> nested,
-      Set<ShellVariables.Value> variables) {}
+      Set<ShellVariables.Value> variables,
+      Set<Fact> code) {}
 
   /**
    * Identifies a program. The digests are the same in each of its runs.
    *
    * @param inputs the digests of its code and inputs, by a description such as {@code class Job}
-   * @param values the digest of each captured value, which only serves to name those that differ
+   * @param values the digest of each captured value, which only serves to name those that differ;
+   *     and those of {@link #putInput}
    * @param wholeJars for the inputs that are fat jars, the digest that also covers the Rankmesh in
    *     them, which is what earlier builds have recorded
    */
@@ -157,6 +167,17 @@ public final class CodeServer implements Extension {
       Map<String, String> inputs,
       Map<String, NamedDigest> values,
       Optional<Map<String, String>> wholeJars) {
+    /** The prefix of the keys of {@link #putInput}. */
+    public static final String INPUT = "input ";
+
+    /**
+     * Adds a static field or a variable to {@link #values}. It counts only if both runs have it,
+     * because earlier builds have recorded none.
+     */
+    public static void putInput(Map<String, NamedDigest> values, String name, long digest) {
+      values.put(INPUT + name, new NamedDigest(name, digest));
+    }
+
     @JsonTypeName("closure.program-digests.named-digest")
     public record NamedDigest(String name, long digest) {}
   }
@@ -193,9 +214,12 @@ public final class CodeServer implements Extension {
    * Serializes a function to run on these ranks. Also serializes the initializers of its RankLocals
    * on their first use, for the ranks to fetch.
    *
+   * @param ofWorld the digests of the world's inputs, such as its variables
+   * @param isRecorded whether the call has checkpoints
    * @throws IllegalArgumentException if that fails
    */
-  public Prepared prepare(Object function, WorldSlice ranks) {
+  public Prepared prepare(
+      Object function, WorldSlice ranks, Map<String, String> ofWorld, boolean isRecorded) {
     ClassLoader loader = function.getClass().getClassLoader();
     String source = sources.computeIfAbsent(loader, first -> UUID.randomUUID().toString());
     Class<?> owner = function.getClass().getNestHost();
@@ -203,7 +227,9 @@ public final class CodeServer implements Extension {
     boolean isOfShell = ShellClasses.isLoaderOfShell(loader);
     List<StateKey> states = new ArrayList<>();
     ShellVariables variables = new ShellVariables(loader);
-    byte[] bytes = serialize(function, variables, states);
+    Set<Fact> code = new HashSet<>();
+    List<Object> paths = new ArrayList<>();
+    byte[] bytes = serialize(function, variables, states, code, paths);
     Set<ShellVariables.Value> values = variables.values(codec);
     for (int i = 0; i < states.size(); i++) {
       StateKey key = states.get(i);
@@ -214,14 +240,19 @@ public final class CodeServer implements Extension {
       if (known != null) {
         known.nested().stream().filter(other -> !states.contains(other)).forEach(states::add);
         values.addAll(known.variables());
+        code.addAll(known.code());
       }
     }
+    StaticInputs.Snapshot inputs = statics.read(owner, code, ofWorld, isRecorded, codec);
     return new Prepared(
-        new Closure(bytes, actor, source, version(), isOfShell, renewer.add(ranks)),
+        new Closure(
+            bytes, actor, source, version(), isOfShell, renewer.add(ranks), inputs.values()),
         owner,
         codec.withLoader(loader),
         states,
-        values);
+        values,
+        inputs,
+        paths);
   }
 
   private void add(StateKey key, boolean isOfShell) {
@@ -234,7 +265,8 @@ public final class CodeServer implements Extension {
     List<StateKey> nested = new ArrayList<>();
     Class<?> owner = key.initializer.getClass().getNestHost();
     ShellVariables variables = new ShellVariables(owner.getClassLoader());
-    byte[] bytes = serialize(key.initializer, variables, nested);
+    Set<Fact> code = new HashSet<>();
+    byte[] bytes = serialize(key.initializer, variables, nested, code, new ArrayList<>());
     nested.remove(key); // a key that lists itself could never be garbage collected
     long shellCode =
         ShellClasses.isOfShell(owner.getName())
@@ -247,7 +279,7 @@ public final class CodeServer implements Extension {
     initializers.putIfAbsent(
         key.id,
         new Initializer(
-            new WeakReference<>(key), bytes, shellCode, nested, variables.values(codec)));
+            new WeakReference<>(key), bytes, shellCode, nested, variables.values(codec), code));
   }
 
   private List<String> takeUnreachableKeys() {
@@ -317,7 +349,9 @@ public final class CodeServer implements Extension {
     digests.forEach((input, digest) -> all.put(input, Long.toHexString(digest)));
     Map<String, String> wholeJars = new HashMap<>();
     code.digests().wholeJars().forEach((jar, whole) -> wholeJars.put(jar, Long.toHexString(whole)));
-    return new ProgramDigests(all, provenance.ofValues(), Optional.of(wholeJars));
+    Map<String, ProgramDigests.NamedDigest> values = provenance.ofValues();
+    values.putAll(function.inputs().digests());
+    return new ProgramDigests(all, values, Optional.of(wholeJars));
   }
 
   private ProgramCode classPathOf(Class<?> owner) {
@@ -353,12 +387,21 @@ public final class CodeServer implements Extension {
     }
   }
 
-  private byte[] serialize(Object function, ShellVariables variables, List<StateKey> states) {
+  private byte[] serialize(
+      Object function,
+      ShellVariables variables,
+      List<StateKey> states,
+      Set<Fact> code,
+      List<Object> paths) {
     return codec.write(
         object -> {
           variables.observe(object);
+          StaticInputs.rootOf(object).ifPresent(code::add);
           if (object instanceof StateKey key) {
             states.add(key);
+          }
+          if (object instanceof Path || object instanceof File) {
+            paths.add(object);
           }
         },
         out -> {

@@ -60,20 +60,20 @@ final class RankResources implements Extension {
   }
 
   /**
-   * Returns the serialized function. A large one is fetched from the driver and shared by this
-   * node's ranks; a failed fetch is not cached.
+   * Returns a serialized function, or its static fields. A large one is fetched from the driver and
+   * shared by this node's ranks; a failed fetch is not cached.
    */
-  synchronized CompletableFuture<byte[]> fetch(Closure function) {
-    if (!LargeValues.isReference(function.bytes())) {
-      return CompletableFuture.completedFuture(function.bytes());
+  synchronized CompletableFuture<byte[]> fetch(byte[] offered) {
+    if (!LargeValues.isReference(offered)) {
+      return CompletableFuture.completedFuture(offered);
     }
     functions.values().removeIf(reference -> reference.refersTo(null));
-    ByteBuffer key = ByteBuffer.wrap(function.bytes());
+    ByteBuffer key = ByteBuffer.wrap(offered);
     CompletableFuture<byte[]> bytes =
         Optional.ofNullable(functions.get(key))
             .map(WeakReference::get)
             .filter(known -> !known.isCompletedExceptionally())
-            .orElseGet(() -> LargeValues.fetch(system, function.bytes()));
+            .orElseGet(() -> LargeValues.fetch(system, offered));
     functions.put(key, new WeakReference<>(bytes));
     return bytes;
   }

@@ -4,14 +4,18 @@ import akka.actor.typed.ActorSystem;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.compute.RankLocal;
 import io.rankmesh.compute.TaskContext;
+import io.rankmesh.internal.compute.closure.ReceivedStatics.Jvm;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.compute.transport.LargeValues;
+import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.internal.settings.Addresses;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import java.lang.reflect.Field;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class RankScope implements TaskContext, AutoCloseable {
   private final Site site;
   private final ReceivedVariables variables;
+  private final Optional<ReceivedStatics> statics;
   private volatile @Nullable RankStore store; // null until a RankLocal is used
   private boolean isClosed;
 
@@ -54,6 +59,7 @@ public final class RankScope implements TaskContext, AutoCloseable {
     private final ClassLoader loader;
     private final GraphCodec codec;
     private volatile @Nullable CompletableFuture<byte[]> bytes; // the serialized function
+    private volatile @Nullable CompletableFuture<byte[]> staticBytes;
 
     /**
      * Gets the proc's {@link Session} and class loader for a function, without blocking.
@@ -85,8 +91,29 @@ public final class RankScope implements TaskContext, AutoCloseable {
       if (loader instanceof ShellClassLoader shell) {
         session.discardOutdated(function, shell);
       }
-      bytes = RankResources.get(system).fetch(function);
+      bytes = RankResources.get(system).fetch(function.bytes());
       return Received.of(LargeValues.await(bytes), codec);
+    }
+
+    private ReceivedStatics statics(StaticValues sent) {
+      boolean isOfWorld =
+          LocalProcs.get(system)
+              .find(spawn.proc())
+              .map(proc -> new ProcAddress(proc.agent().path().toString()))
+              .filter(ProcAddress::hasOwnNode)
+              .isPresent();
+      Jvm jvm =
+          function.driver().path().address().hasLocalScope()
+              ? Jvm.DRIVER
+              : isOfWorld ? Jvm.WORLD : Jvm.HOST;
+      return new ReceivedStatics(
+          sent,
+          jvm,
+          () -> {
+            staticBytes = RankResources.get(system).fetch(sent.values());
+            return LargeValues.await(staticBytes);
+          },
+          codec);
     }
 
     /**
@@ -111,13 +138,22 @@ public final class RankScope implements TaskContext, AutoCloseable {
   }
 
   /**
-   * Opens the scope of a call, and sets the JShell variables to the values that were sent with the
-   * function.
+   * Opens the scope of a call, and sets the static fields and JShell variables to the values that
+   * were sent with the function. May block.
    */
-  public RankScope(Site site, Received function) {
+  public RankScope(Site site, Received function) throws InterruptedException {
     this.site = site;
+    this.statics = site.function.statics().map(site::statics);
+    if (statics.isPresent()) {
+      statics.get().acquire(site.loader, ReceivedStatics.PATIENCE);
+    }
     this.variables = function.variables();
     variables.assign();
+  }
+
+  /** Throws if the result of the function is unreliable, because a static field has changed. */
+  public void requireUnchangedInputs() {
+    statics.ifPresent(ReceivedStatics::requireUnchanged);
   }
 
   /** Returns the scope behind the {@link TaskContext} of a function, task or initializer. */
@@ -236,5 +272,6 @@ public final class RankScope implements TaskContext, AutoCloseable {
       entered.onCallEnded();
     }
     variables.release(Map.of());
+    statics.ifPresent(ReceivedStatics::release);
   }
 }

@@ -16,6 +16,7 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -54,9 +55,18 @@ public final class Digests {
    * @param bytes the value, serialized by {@code codec}
    */
   public static long ofValue(Object value, byte[] bytes, GraphCodec codec) {
-    return GraphCodec.isGraph(bytes)
-        ? ofGraph(value, codec, Class::getName, same -> same)
-        : of(bytes);
+    return ofValue(value, bytes, codec, part -> {});
+  }
+
+  /** Digests a value likewise, and shows each object of a graph to an observer. */
+  public static long ofValue(
+      Object value, byte[] bytes, GraphCodec codec, Consumer<Object> observer) {
+    UnaryOperator<Object> observed =
+        part -> {
+          observer.accept(part);
+          return part;
+        };
+    return GraphCodec.isGraph(bytes) ? ofGraph(value, codec, Class::getName, observed) : of(bytes);
   }
 
   /**

@@ -176,6 +176,7 @@ final class Attempt {
       checkpoints.ifPresent(Checkpointer::open);
       JobContext rank = new JobContext(endpoint, group, scope, params.attempt(), checkpoints);
       byte[] result = apply(function.code(), rank);
+      scope.requireUnchangedInputs();
       checkpoints.ifPresent(Checkpointer::onReturned);
       return result;
     } catch (Exception e) {

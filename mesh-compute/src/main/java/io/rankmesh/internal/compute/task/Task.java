@@ -1,6 +1,7 @@
 package io.rankmesh.internal.compute.task;
 
 import io.rankmesh.compute.TaskResult;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ final class Task {
   final long digest; // the item's digest, if the map stores its results
   byte[] item; // the serialized item; dropped once the task has a result
   @Nullable TaskResult<byte[]> result; // null until it is finished
+  List<ItemFiles.Watched> files = List.of(); // those of the item, if the map stores its results
   boolean isStored; // whether an earlier run has stored the result
   private @Nullable Supplier<byte[]> onDisk;
 

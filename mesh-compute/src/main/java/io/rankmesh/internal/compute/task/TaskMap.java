@@ -21,12 +21,15 @@ import io.rankmesh.compute.TaskResult;
 import io.rankmesh.internal.compute.checkpoint.CheckpointLocation;
 import io.rankmesh.internal.compute.checkpoint.StoredResults;
 import io.rankmesh.internal.compute.closure.CodeServer.Prepared;
+import io.rankmesh.internal.compute.closure.Variable;
 import io.rankmesh.internal.compute.graph.Digests;
+import io.rankmesh.internal.compute.job.RankVariables;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.concurrent.Lifetime;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.settings.MeshProps;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -36,6 +39,7 @@ import java.util.OptionalLong;
 import java.util.Spliterator;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -134,13 +138,22 @@ public record TaskMap<T, R>(
     final CompletableFuture<Done> ended = new CompletableFuture<>();
 
     private final TaskMap<?, ?> map;
-    private final Optional<StoredResults> stored;
+
+    /** Completed by the first item of a map with checkpoints, because that may wait for a rank. */
+    private final CompletableFuture<StoredResults> stored = new CompletableFuture<>();
+
+    private final Optional<ItemFiles> files;
     private final SpillFile spilled = new SpillFile();
     private long items;
 
     Run(TaskMap<?, ?> map) {
       this.map = map;
-      this.stored = map.directory.map(StoredResults::new);
+      this.files =
+          map.directory.map(where ->
+              new ItemFiles(
+                  Path.of(where.path()),
+                  map.function.paths(),
+                  map.function.inputs().mayWriteFiles()));
     }
 
     /** Serializes an item before the next is read, because the source may reuse its object. */
@@ -156,18 +169,37 @@ public record TaskMap<T, R>(
         return Task.failed(
             index, new IllegalArgumentException("item " + index + ": " + e.getMessage(), e));
       }
+      return files.isEmpty() ? new Task(index, bytes, 0) : lookUp(index, item, bytes, files.get());
+    }
+
+    /** Returns the task of an item, which is finished if a valid result is stored. */
+    private Task lookUp(long index, Object item, byte[] bytes, ItemFiles watcher) {
+      List<Object> parts = new ArrayList<>(List.of(item));
       Task task =
-          new Task(
-              index,
-              bytes,
-              stored.isPresent() ? Digests.ofValue(item, bytes, map.function.codec()) : 0);
-      stored
-          .flatMap(results -> results.find(index, task.digest))
-          .ifPresent(result -> {
-            task.finishOnDisk(result);
+          new Task(index, bytes, Digests.ofValue(item, bytes, map.function.codec(), parts::add));
+      task.files = watcher.of(item, parts);
+      results()
+          .find(index, task.digest)
+          .filter(found -> watcher.areUnchanged(task.files, found))
+          .ifPresent(found -> {
+            task.finishOnDisk(found.result());
             task.isStored = true;
           });
       return task;
+    }
+
+    private StoredResults results() {
+      if (!stored.isDone()) {
+        List<Variable> variables = map.function.inputs().variables();
+        try {
+          stored.complete(
+              new StoredResults(
+                  RankVariables.addTo(map.directory.orElseThrow(), variables, map.ranks).join()));
+        } catch (CompletionException e) {
+          throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+      }
+      return stored.resultNow();
     }
 
     /**
@@ -204,7 +236,9 @@ public record TaskMap<T, R>(
     void store(Task task, long watermark, boolean shouldLeaveMemory) {
       byte[] result = requireNonNull(task.result).orThrow();
       Optional<Supplier<byte[]>> onDisk =
-          stored.map(results -> results.add(task.index, task.digest, watermark, result));
+          files.map(watcher ->
+              results()
+                  .add(task.index, task.digest, watermark, result, watcher.stamps(task.files)));
       if (shouldLeaveMemory) {
         onDisk.or(() -> spilled.add(result)).ifPresent(task::finishOnDisk);
       }
@@ -215,11 +249,13 @@ public record TaskMap<T, R>(
      * before it emits them.
      */
     void flush() {
-      stored.ifPresent(StoredResults::flush);
+      if (stored.isDone()) {
+        stored.resultNow().flush();
+      }
     }
 
     private void close() {
-      stored.ifPresent(StoredResults::close);
+      stored.thenAccept(StoredResults::close);
       spilled.close();
     }
 

@@ -174,6 +174,7 @@ public final class TaskWorker {
     try {
       var task = (TaskFunction<Object, ?>) requireNonNull(function).code();
       Object result = task.apply(scope, site.codec().deserialize(site.fetch(item), Object.class));
+      scope.requireUnchangedInputs();
       requireNonNull(result, "the function has returned null; return an Optional");
       return new JobMember.Returned(site.codec().serialize(result));
     } catch (RankScope.InitializerException e) {

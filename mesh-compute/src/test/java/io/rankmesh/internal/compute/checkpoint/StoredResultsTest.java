@@ -43,7 +43,7 @@ class StoredResultsTest {
     StoredResults results = claim(open(PROGRAM));
     for (int i = 0; i < items.length; i++) {
       int watermark = Arrays.stream(items, i, items.length).min().orElseThrow();
-      results.add(items[i], 7, watermark, new byte[] {(byte) items[i]});
+      results.add(items[i], 7, watermark, new byte[] {(byte) items[i]}, Map.of());
     }
     results.flush();
     results.close();
@@ -57,7 +57,7 @@ class StoredResultsTest {
   private static List<Integer> found(StoredResults results) {
     try {
       return IntStream.range(0, 8)
-          .mapToObj(item -> results.find(item, 7).map(bytes -> (int) bytes.get()[0]))
+          .mapToObj(item -> results.find(item, 7).map(stored -> (int) stored.result().get()[0]))
           .flatMap(Optional::stream)
           .toList();
     } finally {
@@ -78,14 +78,14 @@ class StoredResultsTest {
   void storesNothingAfterATakeover() {
     StoredResults ofOtherProgram = claim(open(Map.of("class A", "3")));
     StoredResults writing = claim(open(PROGRAM));
-    assertThatThrownBy(() -> ofOtherProgram.add(0, 7, 0, new byte[] {100}))
+    assertThatThrownBy(() -> ofOtherProgram.add(0, 7, 0, new byte[] {100}, Map.of()))
         .hasMessageContaining("has taken it over");
-    writing.add(0, 7, 0, new byte[] {0});
+    writing.add(0, 7, 0, new byte[] {0}, Map.of());
     writing.flush();
 
     store(2);
 
-    writing.add(1, 7, 1, new byte[] {1});
+    writing.add(1, 7, 1, new byte[] {1}, Map.of());
     assertThatThrownBy(writing::flush).hasMessageContaining("has taken it over");
     writing.close();
     assertThat(found(open(PROGRAM))).containsExactly(0, 2);
@@ -95,7 +95,7 @@ class StoredResultsTest {
   void prefersANewerResultToOneThatArrivedAfterATakeover() {
     for (int run = 1; run <= 11; run++) {
       StoredResults results = claim(open(PROGRAM));
-      results.add(1, run == 11 ? 7 : 0, 1, new byte[] {(byte) run});
+      results.add(1, run == 11 ? 7 : 0, 1, new byte[] {(byte) run}, Map.of());
       results.flush();
       results.close();
     }

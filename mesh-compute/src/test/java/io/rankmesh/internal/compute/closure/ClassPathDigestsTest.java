@@ -209,7 +209,9 @@ class ClassPathDigestsTest {
       var main = loader.loadClass("com.acme.Main").getDeclaredConstructor();
       main.setAccessible(true);
       Closure function =
-          CodeServer.get(world.system()).prepare(main.newInstance(), world).closure();
+          CodeServer.get(world.system())
+              .prepare(main.newInstance(), world, Map.of(), false)
+              .closure();
       return new DriverClassLoader(world.system(), function).loadClass("com.acme.Main");
     }
   }

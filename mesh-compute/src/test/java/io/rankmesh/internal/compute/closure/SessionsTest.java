@@ -17,6 +17,7 @@ import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -31,7 +32,8 @@ class SessionsTest {
 
   private final TestProcAgent agent = TestProcAgent.spawn(kit);
   private final ActorRef<CodeServer.Command> driver = kit.system().ignoreRef();
-  private final Closure function = new Closure(new byte[0], driver, "app", 0, false, TIMEOUT);
+  private final Closure function =
+      new Closure(new byte[0], driver, "app", 0, false, TIMEOUT, Optional.empty());
   private Sessions sessions;
   private ProcClient client;
 

@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -377,7 +378,8 @@ class MapTest {
     TaskFunction<Integer, Integer> function = (rank, item) -> block(item);
     TaskWorker.Params params =
         new TaskWorker.Params(
-            CodeServer.get(mesh.system()).prepare(function, world).closure(), new int[] {0});
+            CodeServer.get(mesh.system()).prepare(function, world, Map.of(), false).closure(),
+            new int[] {0});
     ActorMesh<TaskWorker.Command> worker = get(world.spawn("worker", TaskWorker.TYPE, params));
     run(worker, List.of(codec.serialize(7)));
 

@@ -1,0 +1,66 @@
+package io.rankmesh.internal.compute.closure;
+
+import java.util.List;
+import java.util.Optional;
+
+/** What a method does that matters for the inputs of a function. Classes have binary names. */
+sealed interface Fact {
+  /**
+   * It calls a method, or creates a lambda that does.
+   *
+   * @param signature the name and the descriptor
+   */
+  record Call(String owner, String signature, boolean isVirtual, boolean isLambda) implements Fact {
+    @Override
+    public String toString() {
+      return owner + "." + signature;
+    }
+  }
+
+  /** It has an instance of this class. */
+  record Instance(String type) implements Fact {}
+
+  record Read(Static field) implements Fact {}
+
+  /**
+   * It assigns a static field.
+   *
+   * @param source the facts of the code that computes the value
+   * @param constant the value, if the code has it as a literal. That of null is zero.
+   */
+  record Write(Static field, List<Fact> source, Optional<Object> constant) implements Fact {
+    /** Returns whether the value is null, false or zero. */
+    boolean isReset() {
+      return constant
+          .filter(it -> it instanceof Number number && number.doubleValue() == 0)
+          .isPresent();
+    }
+  }
+
+  /** It passes an object, or a part of it, from one place to another. */
+  record Flow(Place from, Place to) implements Fact {}
+
+  /** Where an object comes from, or goes to. */
+  sealed interface Place {}
+
+  record Static(String owner, String name) implements Place {
+    @Override
+    public String toString() {
+      return owner + "." + name;
+    }
+  }
+
+  /** A parameter of a method, where the receiver is the first; or at -1, its result. */
+  record Parameter(String method, int index) implements Place {}
+
+  record Text(String constant) implements Place {}
+
+  enum Use implements Place {
+    /** The object is modified. */
+    CHANGE,
+    /** The object is the name of an environment variable, or the map of all of them. */
+    VARIABLE,
+    /** The same for system properties. */
+    PROPERTY
+  }
+}

@@ -1,0 +1,337 @@
+package io.rankmesh.internal.compute.closure;
+
+import io.rankmesh.internal.compute.closure.Fact.Parameter;
+import io.rankmesh.internal.compute.closure.Fact.Place;
+import io.rankmesh.internal.compute.closure.Fact.Static;
+import io.rankmesh.internal.compute.closure.Fact.Use;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.Instruction;
+import java.lang.classfile.Label;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.TypeKind;
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.instruction.ArrayLoadInstruction;
+import java.lang.classfile.instruction.ArrayStoreInstruction;
+import java.lang.classfile.instruction.BranchInstruction;
+import java.lang.classfile.instruction.ConstantInstruction;
+import java.lang.classfile.instruction.ConvertInstruction;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.LabelTarget;
+import java.lang.classfile.instruction.LoadInstruction;
+import java.lang.classfile.instruction.NewMultiArrayInstruction;
+import java.lang.classfile.instruction.NewObjectInstruction;
+import java.lang.classfile.instruction.OperatorInstruction;
+import java.lang.classfile.instruction.ReturnInstruction;
+import java.lang.classfile.instruction.StoreInstruction;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDesc;
+import java.lang.constant.DirectMethodHandleDesc;
+import java.lang.constant.MethodTypeDesc;
+import java.lang.reflect.AccessFlag;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Lists the {@link Fact}s of a method. It goes through the bytecode once, and tracks where each
+ * slot of the operand stack comes from. That tells {@code CACHE.put(key, value)} from {@code
+ * results.put(key, RATES.get(key))}.
+ */
+final class MethodScanner {
+  /** The methods of the JDK's collections and atomics that modify their receiver. */
+  private static final Pattern MODIFIES =
+      Pattern.compile(
+          "(put|add|remove|retain|replace|compute|merge|clear|set|lazySet|offer|poll|push|pop|take"
+              + "|drain|sort|getAnd|compareAnd|increment|decrement|update|accumulate).*");
+
+  private static final Pattern MODIFIES_ARGUMENT =
+      Pattern.compile("java.util.(Arrays|Collections).(fill|setAll|sort|shuffle|addAll|swap)");
+  private static final Pattern READS_PROPERTY =
+      Pattern.compile(
+          "java.lang.(System.getPropert(y|ies)|Integer.getInteger|Long.getLong|Boolean.getBoolean)");
+  private static final Set<String> RETURNS_PART = Set.of("get", "getOrDefault", "getProperty");
+  private static final Set<Place> UNKNOWN = Set.of();
+
+  private final String method;
+  private final boolean isInitializer;
+  private final List<Fact> facts = new ArrayList<>();
+  private final List<Set<Place>> stack = new ArrayList<>();
+  private final Map<Integer, Set<Place>> locals = new HashMap<>();
+  private final Map<Label, List<Set<Place>>> stackAt = new HashMap<>();
+  private int statement; // the index of the current statement's first fact
+  private Optional<Object> literal = Optional.empty(); // what the last instruction has pushed
+  private boolean isAfterJump;
+
+  private MethodScanner(String owner, MethodModel model) {
+    boolean isStatic = model.flags().has(AccessFlag.STATIC);
+    this.method = key(owner, signature(model), isStatic);
+    this.isInitializer = model.methodName().equalsString("<clinit>");
+    int slot = 0;
+    List<Integer> sizes = sizes(model.methodTypeSymbol(), !isStatic);
+    for (int index = 0; index < sizes.size(); index++) {
+      locals.put(slot, Set.of(new Parameter(method, index)));
+      slot += sizes.get(index);
+    }
+  }
+
+  static List<Fact> scan(String owner, MethodModel model) {
+    MethodScanner scanner = new MethodScanner(owner, model);
+    model.code().ifPresent(code -> code.forEach(scanner::accept));
+    return List.copyOf(scanner.facts);
+  }
+
+  static String signature(MethodModel model) {
+    return model.methodName().stringValue() + model.methodType().stringValue();
+  }
+
+  static String nameOf(ClassEntry type) {
+    return type.asInternalName().replace('/', '.');
+  }
+
+  /** Instance methods with one signature share their parameters, as one may override another. */
+  private static String key(String owner, String signature, boolean isStatic) {
+    return isStatic ? owner + "." + signature : signature;
+  }
+
+  private void accept(CodeElement element) {
+    if (element instanceof LabelTarget target) {
+      join(stackAt.getOrDefault(target.label(), List.of()));
+    } else if (element instanceof Instruction instruction) {
+      execute(instruction);
+      isAfterJump = instruction.opcode() == Opcode.GOTO;
+      literal =
+          instruction instanceof ConstantInstruction constant
+              ? Optional.of(constant.opcode() == Opcode.ACONST_NULL ? 0 : constant.constantValue())
+              : Optional.empty();
+      // A static block often computes a value in several statements.
+      boolean mayEnd =
+          isInitializer
+              ? instruction.opcode() == Opcode.PUTSTATIC
+              : !(instruction instanceof BranchInstruction);
+      if (mayEnd && stack.isEmpty()) {
+        statement = facts.size();
+      }
+    }
+  }
+
+  private void join(List<Set<Place>> other) {
+    if (isAfterJump) {
+      stack.clear();
+      stack.addAll(other);
+    } else if (!other.isEmpty() && other.size() == stack.size()) {
+      Set<Place> either = new HashSet<>(stack.removeLast());
+      either.addAll(other.getLast());
+      stack.add(either);
+      literal = Optional.empty();
+    }
+  }
+
+  private void execute(Instruction instruction) {
+    switch (instruction) {
+      case FieldInstruction access -> access(access);
+      case InvokeInstruction call -> call(call);
+      case InvokeDynamicInstruction call -> link(call);
+      case LoadInstruction load ->
+          push(load.typeKind().slotSize(), locals.getOrDefault(load.slot(), UNKNOWN));
+      case StoreInstruction store -> locals.put(store.slot(), pop(store.typeKind().slotSize()));
+      case ConstantInstruction constant ->
+          push(
+              constant.typeKind().slotSize(),
+              constant.constantValue() instanceof String text
+                  ? Set.of(new Fact.Text(text))
+                  : UNKNOWN);
+      case ArrayLoadInstruction load -> push(load.typeKind().slotSize(), pop(2));
+      case ArrayStoreInstruction store -> flow(pop(2 + store.typeKind().slotSize()), Use.CHANGE);
+      case NewObjectInstruction created -> {
+        facts.add(new Fact.Instance(nameOf(created.className())));
+        push(1, UNKNOWN);
+      }
+      case NewMultiArrayInstruction array -> replace(array.dimensions(), 1);
+      case ConvertInstruction cast -> replace(cast.fromType().slotSize(), cast.toType().slotSize());
+      case OperatorInstruction operator -> operate(operator);
+      case ReturnInstruction exit ->
+          flow(pop(exit.typeKind().slotSize()), new Parameter(method, -1));
+      case BranchInstruction branch -> {
+        String name = branch.opcode().name();
+        pop(name.startsWith("IF_") ? 2 : name.startsWith("IF") ? 1 : 0);
+        stackAt.put(branch.target(), List.copyOf(stack));
+      }
+      default -> shuffle(instruction.opcode());
+    }
+  }
+
+  private void shuffle(Opcode opcode) {
+    switch (opcode) {
+      case POP, MONITORENTER, MONITOREXIT, TABLESWITCH, LOOKUPSWITCH, ATHROW -> pop(1);
+      case POP2 -> pop(2);
+      case NEWARRAY, ANEWARRAY, INSTANCEOF -> replace(1, 1);
+      case DUP -> duplicate(1, 0);
+      case DUP_X1 -> duplicate(1, 1);
+      case DUP_X2 -> duplicate(1, 2);
+      case DUP2 -> duplicate(2, 0);
+      case DUP2_X1 -> duplicate(2, 1);
+      case DUP2_X2 -> duplicate(2, 2);
+      case SWAP -> {
+        duplicate(1, 1);
+        pop(1);
+      }
+      default -> {}
+    }
+  }
+
+  private void operate(OperatorInstruction operator) {
+    int size = operator.typeKind().slotSize();
+    switch (operator.opcode()) {
+      case ARRAYLENGTH, INEG, LNEG, FNEG, DNEG -> replace(size, size);
+      case LSHL, LSHR, LUSHR -> replace(3, 2);
+      case LCMP, DCMPL, DCMPG -> replace(4, 1);
+      default -> replace(2 * size, size);
+    }
+  }
+
+  private void access(FieldInstruction access) {
+    int size = size(access.typeSymbol());
+    Static field = new Static(nameOf(access.owner()), access.name().stringValue());
+    switch (access.opcode()) {
+      case GETSTATIC -> {
+        facts.add(new Fact.Read(field));
+        push(size, Set.of(field));
+      }
+      case PUTSTATIC -> {
+        pop(size);
+        List<Fact> source = List.copyOf(facts.subList(statement, facts.size()));
+        facts.add(new Fact.Write(field, source, literal));
+      }
+      case GETFIELD -> push(size, pop(1));
+      default -> flow(pop(1 + size), Use.CHANGE);
+    }
+  }
+
+  private void call(InvokeInstruction call) {
+    String owner = nameOf(call.owner());
+    String name = call.name().stringValue();
+    String signature = name + call.type().stringValue();
+    boolean isStatic = call.opcode() == Opcode.INVOKESTATIC;
+    boolean isVirtual = !isStatic && call.opcode() != Opcode.INVOKESPECIAL;
+    facts.add(new Fact.Call(owner, signature, isVirtual, false));
+    List<Set<Place>> arguments = popArguments(call.typeSymbol(), !isStatic);
+    String callee = key(owner, signature, isStatic);
+    pass(arguments, callee);
+    push(
+        size(call.typeSymbol().returnType()),
+        owner.startsWith("java.")
+            ? callJdk(owner, name, isStatic, arguments)
+            : Set.of(new Parameter(callee, -1)));
+  }
+
+  /** Records what a method of the JDK does with its arguments, and returns its result. */
+  private Set<Place> callJdk(
+      String owner, String name, boolean isStatic, List<Set<Place>> arguments) {
+    String callee = owner + "." + name;
+    boolean isVariable = callee.equals("java.lang.System.getenv");
+    if (isVariable || READS_PROPERTY.matcher(callee).matches()) {
+      Use use = isVariable ? Use.VARIABLE : Use.PROPERTY;
+      if (arguments.isEmpty()) {
+        return Set.of(use);
+      }
+      flow(arguments.getFirst(), use);
+    } else if (callee.equals("java.lang.System.arraycopy")) {
+      flow(arguments.get(2), Use.CHANGE);
+    } else if (MODIFIES_ARGUMENT.matcher(callee).matches()
+        || (!isStatic && owner.startsWith("java.util.") && MODIFIES.matcher(name).matches())) {
+      flow(arguments.getFirst(), Use.CHANGE);
+    } else if (!isStatic && RETURNS_PART.contains(name)) {
+      Set<Place> whole = arguments.getFirst();
+      for (Place place : whole) {
+        if (place instanceof Use all) {
+          arguments.stream().skip(1).limit(1).forEach(key -> flow(key, all));
+          return UNKNOWN;
+        }
+      }
+      return whole;
+    }
+    return UNKNOWN;
+  }
+
+  private void link(InvokeDynamicInstruction call) {
+    List<Set<Place>> captured = popArguments(call.typeSymbol(), false);
+    for (ConstantDesc argument : call.bootstrapArgs()) {
+      if (argument instanceof DirectMethodHandleDesc target
+          && target.lookupDescriptor().startsWith("(")) {
+        String descriptor = target.owner().descriptorString();
+        String owner = descriptor.substring(1, descriptor.length() - 1).replace('/', '.');
+        String signature = target.methodName() + target.lookupDescriptor();
+        boolean isStatic = target.kind().name().endsWith("STATIC");
+        facts.add(new Fact.Call(owner, signature, target.kind().name().endsWith("VIRTUAL"), true));
+        if (target.kind() == DirectMethodHandleDesc.Kind.CONSTRUCTOR) {
+          facts.add(new Fact.Instance(owner));
+        } else if (owner.startsWith("java.util.") && !captured.isEmpty()) {
+          callJdk(owner, target.methodName(), isStatic, captured);
+        } else {
+          pass(captured, key(owner, signature, isStatic));
+        }
+      }
+    }
+    push(size(call.typeSymbol().returnType()), UNKNOWN);
+  }
+
+  private void pass(List<Set<Place>> arguments, String callee) {
+    for (int index = 0; index < arguments.size(); index++) {
+      flow(arguments.get(index), new Parameter(callee, index));
+    }
+  }
+
+  private void flow(Set<Place> from, Place to) {
+    from.forEach(place -> facts.add(new Fact.Flow(place, to)));
+  }
+
+  private List<Set<Place>> popArguments(MethodTypeDesc type, boolean hasReceiver) {
+    List<Set<Place>> arguments = new ArrayList<>();
+    sizes(type, hasReceiver).reversed().forEach(size -> arguments.addFirst(pop(size)));
+    return arguments;
+  }
+
+  private static List<Integer> sizes(MethodTypeDesc type, boolean hasReceiver) {
+    List<Integer> sizes = new ArrayList<>(hasReceiver ? List.of(1) : List.of());
+    type.parameterList().forEach(parameter -> sizes.add(size(parameter)));
+    return sizes;
+  }
+
+  private static int size(ClassDesc type) {
+    return TypeKind.from(type).slotSize();
+  }
+
+  /** Returns the deepest of the slots. An exception handler pops one that nothing has pushed. */
+  private Set<Place> pop(int slots) {
+    Set<Place> deepest = UNKNOWN;
+    for (int i = 0; i < slots; i++) {
+      deepest = stack.isEmpty() ? UNKNOWN : stack.removeLast();
+    }
+    return deepest;
+  }
+
+  private void push(int slots, Set<Place> value) {
+    stack.addAll(Collections.nCopies(slots, value));
+  }
+
+  private void replace(int popped, int pushed) {
+    pop(popped);
+    push(pushed, UNKNOWN);
+  }
+
+  private void duplicate(int slots, int skipped) {
+    int top = stack.size();
+    if (top >= slots + skipped) {
+      stack.addAll(top - slots - skipped, List.copyOf(stack.subList(top - slots, top)));
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package io.rankmesh.internal.compute.closure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.example.inputs.Program;
+import io.rankmesh.internal.compute.closure.ReceivedStatics.Jvm;
+import io.rankmesh.internal.compute.closure.StaticInputs.Snapshot;
+import io.rankmesh.internal.compute.graph.GraphCodec;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** This JVM is first the driver, and then a rank whose fields have other values. */
+class StaticInputsTest {
+  private static final GraphCodec CODEC = GraphCodec.withoutSystem(Program.class);
+
+  private final StaticInputs driver = new StaticInputs();
+
+  private Snapshot read(Object function) {
+    Set<Fact> roots = new HashSet<>();
+    CODEC.write(
+        object -> StaticInputs.rootOf(object).ifPresent(roots::add),
+        out -> {
+          out.writeObject(function);
+          return out;
+        });
+    Map<String, String> ofWorld = Map.of("variable OF_WORLD", "1");
+    return driver.read(Program.class, roots, ofWorld, /* isRecorded= */ true, CODEC);
+  }
+
+  private List<String> fields(Object function) {
+    return read(function).values().stream()
+        .flatMap(values -> values.fields().stream())
+        .map(StaticValues.Entry::name)
+        .toList();
+  }
+
+  private static ReceivedStatics acquire(Snapshot call, Jvm jvm) throws InterruptedException {
+    StaticValues sent = call.values().orElseThrow();
+    ReceivedStatics received = new ReceivedStatics(sent, jvm, sent::values, CODEC);
+    received.acquire(Program.class.getClassLoader(), /* patience= */ Duration.ZERO);
+    return received;
+  }
+
+  private Snapshot withRate(int rate) {
+    Program.rate = rate;
+    return read(Program.readingRate("directly"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "directly",
+        "in a method",
+        "in a constructor",
+        "in a method reference",
+        "in a method of the item",
+        "in a captured object",
+        "in an initializer"
+      })
+  void findsAFieldThatIsRead(String way) {
+    assertThat(fields(Program.readingRate(way))).containsExactly("rate");
+  }
+
+  @Test
+  void findsCollectionsThatAreOnlyRead() {
+    assertThat(fields(Program.readingCollections())).containsExactly("PRICES", "weights");
+  }
+
+  @Test
+  void leavesCountersCachesLoggersAndClocksToTheRanks() {
+    assertThat(fields(Program.keepingOwnState())).isEmpty();
+    assertThat(fields(Program.readingCounter())).isEmpty();
+  }
+
+  @Test
+  void doesNotInitializeAClassThatOnlyTheRanksUse() {
+    assertThat(fields(Program.usingModel())).isEmpty();
+    assertThat(Program.LOADS).hasValue(0);
+  }
+
+  @Test
+  void findsTheVariablesThatNeitherTheWorldNorTheMachineSets() {
+    assertThat(read(Program.readingVariables()).variables())
+        .extracting(Variable::name)
+        .containsExactlyInAnyOrder("A", "B", "inputs.rate");
+  }
+
+  @Test
+  void sendsASecretButDoesNotRecordIt() {
+    Snapshot call = read(Program.readingSecrets());
+
+    assertThat(call.values()).isPresent();
+    assertThat(call.digests()).isEmpty();
+    assertThat(call.variables()).isEmpty();
+  }
+
+  @Test
+  void keepsTheDigestsThatCheckpointsHaveRecorded() {
+    Object value = List.of(1, 2L, 0.5, "a", Duration.ZERO, Map.of("k", Optional.of(new int[] {3})));
+
+    assertThat(new DataDigest(type -> false, /* hasSecrets= */ false).of(value))
+        .hasValue(-5027029692655018934L);
+  }
+
+  @Test
+  void givesARankTheValueOfEachCall() throws InterruptedException {
+    Snapshot five = withRate(5);
+    Snapshot zero = withRate(0);
+
+    acquire(five, Jvm.WORLD).release();
+    assertThat(Program.rate).isEqualTo(5);
+    acquire(zero, Jvm.WORLD).release();
+    assertThat(Program.rate).isZero();
+  }
+
+  @Test
+  void refusesAnotherValueWhileACallRuns() throws InterruptedException {
+    Snapshot five = withRate(5);
+    ReceivedStatics running = acquire(withRate(2), Jvm.WORLD);
+
+    assertThatThrownBy(() -> acquire(five, Jvm.WORLD)).hasMessageContaining("Program.rate");
+    assertThat(Program.rate).isEqualTo(2);
+    running.release();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"DRIVER", "HOST"})
+  void neverAssignsTheFieldOfARunningApplication(Jvm jvm) {
+    Snapshot five = withRate(5);
+    Program.rate = 2;
+
+    assertThatThrownBy(() -> acquire(five, jvm)).hasMessageContaining("Program.rate");
+    assertThat(Program.rate).isEqualTo(2);
+  }
+
+  @Test
+  void refusesAFinalFieldWithOtherContents() {
+    Program.PRICES.put("tea", 1);
+    Snapshot call = read(Program.readingCollections());
+    Program.PRICES.clear();
+
+    assertThatThrownBy(() -> acquire(call, Jvm.WORLD))
+        .hasMessageContainingAll("Program.PRICES", "remove `final`");
+  }
+}
