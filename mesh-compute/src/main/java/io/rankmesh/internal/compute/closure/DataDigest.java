@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +78,7 @@ final class DataDigest {
 
   private final Predicate<Class<?>> isOwn;
   private final boolean hasSecrets;
-  private final Map<Object, Long> known = new IdentityHashMap<>();
+  private final IdentityHashMap<Object, Long> known = new IdentityHashMap<>();
   private final Set<Class<?>> classes = Collections.newSetFromMap(new IdentityHashMap<>());
 
   /**
@@ -172,22 +173,21 @@ final class DataDigest {
   }
 
   private long ofArray(Object array, int depth) {
+    IntToLongFunction element =
+        switch (array) {
+          case double[] doubles -> i -> Double.doubleToLongBits(doubles[i]);
+          case float[] floats -> i -> Float.floatToIntBits(floats[i]);
+          case long[] longs -> i -> longs[i];
+          case int[] ints -> i -> ints[i];
+          case byte[] bytes -> i -> bytes[i];
+          case boolean[] flags -> i -> flags[i] ? 1 : 0;
+          case Object[] objects -> i -> digest(objects[i], depth);
+          default -> i -> Array.getLong(array, i);
+        };
     int length = Array.getLength(array);
     long digest = mix(10, length);
     for (int i = 0; i < length; i++) {
-      long element;
-      if (array instanceof double[] doubles) {
-        element = Double.doubleToLongBits(doubles[i]);
-      } else if (array instanceof float[] floats) {
-        element = Float.floatToIntBits(floats[i]);
-      } else if (array instanceof Object[] objects) {
-        element = digest(objects[i], depth);
-      } else if (array instanceof boolean[] flags) {
-        element = flags[i] ? 1 : 0;
-      } else {
-        element = Array.getLong(array, i);
-      }
-      digest = mix(digest, element);
+      digest = mix(digest, element.applyAsLong(i));
     }
     return digest;
   }

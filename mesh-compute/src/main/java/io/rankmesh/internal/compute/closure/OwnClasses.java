@@ -1,11 +1,13 @@
 package io.rankmesh.internal.compute.closure;
 
 import io.rankmesh.internal.compute.closure.Fact.Static;
+import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.MethodModel;
 import java.lang.reflect.AccessFlag;
 import java.lang.reflect.Method;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +28,7 @@ final class OwnClasses {
 
   private final Class<?> main;
   private final ClassDigests digests;
+  private final Optional<Path> ownJar;
   private final Map<String, Optional<Parsed>> parsed = new HashMap<>();
   private final Map<String, Set<String>> supertypes = new HashMap<>();
   private final Map<Code, List<Fact>> facts = new HashMap<>();
@@ -41,6 +45,7 @@ final class OwnClasses {
   OwnClasses(Class<?> main) {
     this.main = main;
     this.digests = new ClassDigests(main.getClassLoader());
+    this.ownJar = digests.jarOf(main.getName()).filter(OwnClasses::isThin);
   }
 
   Class<?> main() {
@@ -59,7 +64,7 @@ final class OwnClasses {
     if (!ClassDigests.isCompared(name)
         || ShellClasses.isOfShell(name)
         || digests.of(name).isEmpty()
-        || (digests.isInJar(name) && !ClassDigests.isRelated(name, main.getName()))) {
+        || isOfLibrary(name)) {
       return Optional.empty();
     }
     try {
@@ -69,6 +74,22 @@ final class OwnClasses {
       return Optional.of(new Parsed(model, methods));
     } catch (IllegalArgumentException unreadable) { // no error: the JVM may never load this class
       return Optional.empty();
+    }
+  }
+
+  private boolean isOfLibrary(String name) {
+    return digests.isInJar(name)
+        && !ClassDigests.isRelated(name, main.getName())
+        && (ownJar.isEmpty() || !ownJar.equals(digests.jarOf(name)));
+  }
+
+  /** Returns whether a jar has no sign of bundled libraries. */
+  private static boolean isThin(Path jar) {
+    try (ZipFile zip = new ZipFile(jar.toFile())) {
+      return !MeshFiles.isBundledIn(zip)
+          && zip.stream().filter(entry -> entry.getName().endsWith("/pom.properties")).count() <= 1;
+    } catch (IOException unreadable) {
+      return false;
     }
   }
 
