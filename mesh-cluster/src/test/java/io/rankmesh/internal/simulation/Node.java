@@ -40,8 +40,10 @@ final class Node extends Member implements Acceptor.Context {
       LeaseSettings.from(
           ConfigFactory.parseMap(
                   Map.of(
-                      "akka.cluster.split-brain-resolver.stable-after", STABLE_AFTER,
-                      "mesh.tolerated-outage", OUTAGE))
+                      "akka.cluster.split-brain-resolver.stable-after",
+                      STABLE_AFTER,
+                      "mesh.tolerated-outage",
+                      OUTAGE.toSeconds() + "s"))
               .withFallback(ConfigFactory.defaultReference()));
 
   final LeaseSettings leases =
