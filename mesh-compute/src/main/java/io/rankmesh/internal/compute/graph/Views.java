@@ -42,6 +42,7 @@ final class Views {
   }
 
   /** The first that fits is used. */
+  @SuppressWarnings("JdkObsolete") // only a LinkedList is both a List and a Deque
   private static final List<Kind<?>> KINDS =
       List.of(
           new Kind<>(
