@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 
 /**
  * The replies of all members to an {@link Ask}, with a failure for each member that did not reply.
- * Neighbouring ranks whose replies are {@code equals} share one object, so do not modify a reply.
  *
  * @param replies a value or a failure for each rank of the mesh or slice
  */

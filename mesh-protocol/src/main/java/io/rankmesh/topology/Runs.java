@@ -6,10 +6,11 @@ import io.rankmesh.topology.ValueMesh.Run;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BiPredicate;
 
 /**
- * Operations on lists of runs. A normalized list is sorted and disjoint, and equal neighbours are
- * merged.
+ * Operations on lists of runs. A normalized list is sorted and disjoint, and {@link
+ * Interchangeable} neighbours are merged.
  */
 final class Runs {
   private static final int PRINTED = 100;
@@ -17,25 +18,38 @@ final class Runs {
   private Runs() {}
 
   /**
-   * Merges equal neighbours.
+   * Merges interchangeable neighbours.
    *
    * @throws IllegalArgumentException if runs overlap or are not in ascending order
    */
   static <T> List<Run<T>> normalized(List<Run<T>> runs) {
+    return merged(runs, Interchangeable::are);
+  }
+
+  /** Merges equal neighbours, so that two lists are equal if their ranks have equal values. */
+  static <T> List<Run<T>> comparable(List<Run<T>> runs) {
+    return merged(runs, Object::equals);
+  }
+
+  private static <T> List<Run<T>> merged(List<Run<T>> runs, BiPredicate<T, T> areAlike) {
     List<Run<T>> merged = new ArrayList<>(runs.size());
-    runs.forEach(run -> append(run, merged));
+    runs.forEach(run -> append(run, merged, areAlike));
     return List.copyOf(merged);
   }
 
   /** Appends a run to a normalized list. */
   static <T> void append(Run<T> next, List<Run<T>> runs) {
+    append(next, runs, Interchangeable::are);
+  }
+
+  private static <T> void append(Run<T> next, List<Run<T>> runs, BiPredicate<T, T> areAlike) {
     int last = runs.size() - 1;
     int end = runs.isEmpty() ? 0 : runs.get(last).end();
     if (next.start() < end) {
       throw new IllegalArgumentException(
           "runs must ascend without overlap: " + runs.get(last) + ", " + next);
     }
-    if (last >= 0 && next.start() == end && next.value().equals(runs.get(last).value())) {
+    if (last >= 0 && next.start() == end && areAlike.test(next.value(), runs.get(last).value())) {
       runs.set(last, new Run<>(runs.get(last).start(), next.end(), next.value()));
     } else {
       runs.add(next);
@@ -82,7 +96,8 @@ final class Runs {
   }
 
   /** Returns text such as {@code ranks 0-46 Running, rank 47 Stopped}. Long lists are truncated. */
-  static <T> String text(List<Run<T>> runs) {
+  static <T> String text(List<Run<T>> all) {
+    List<Run<T>> runs = merged(all, (a, b) -> a.equals(b) && a.toString().equals(b.toString()));
     String first = runs.stream().limit(PRINTED).map(Run::toString).collect(joining(", "));
     return runs.size() > PRINTED
         ? first + ", and " + (runs.size() - PRINTED) + " more runs"

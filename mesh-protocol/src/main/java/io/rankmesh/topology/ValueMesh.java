@@ -13,8 +13,9 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * One value for each rank 0..size-1. Consecutive ranks with equal values are stored as one run, so
- * a million equal values take the space of one.
+ * One value for each rank 0..size-1. Consecutive ranks are stored as one run if they have the same
+ * object, or the same number, string or time, or records of those. So a million such values take
+ * the space of one.
  */
 public record ValueMesh<T>(@JsonValue List<Run<T>> runs) {
   /**
@@ -75,7 +76,7 @@ public record ValueMesh<T>(@JsonValue List<Run<T>> runs) {
     return values;
   }
 
-  /** Applies {@code f} to every value. Calls {@code f} once per run of equal values. */
+  /** Applies {@code f} to every value. Calls {@code f} once per run. */
   public <R> ValueMesh<R> map(Function<? super T, ? extends R> f) {
     List<Run<R>> mapped = new ArrayList<>(runs.size());
     for (Run<T> run : runs) {
@@ -120,13 +121,25 @@ public record ValueMesh<T>(@JsonValue List<Run<T>> runs) {
     return of(slice.size(), rank -> get(slice.baseRank(rank)));
   }
 
+  /** Returns whether the same ranks have equal values. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof ValueMesh<?> it
+        && Runs.comparable(runs).equals(Runs.comparable(it.runs));
+  }
+
+  @Override
+  public int hashCode() {
+    return Runs.comparable(runs).hashCode();
+  }
+
   @Override
   public String toString() {
     return Runs.text(runs);
   }
 
   /**
-   * A run of consecutive ranks with equal values.
+   * A run of consecutive ranks with the same value.
    *
    * @param start first rank, from 0
    * @param end last rank plus 1; greater than {@code start}

@@ -14,7 +14,8 @@ import java.util.Optional;
 @JsonTypeName("value-overlay")
 public record ValueOverlay<T>(@JsonValue List<Run<T>> runs) {
   /**
-   * Creates an overlay from runs in ascending order; equal neighbours are merged.
+   * Creates an overlay from runs in ascending order; neighbours are merged as in a {@link
+   * ValueMesh}.
    *
    * @throws IllegalArgumentException if runs overlap or are out of order
    */
@@ -56,6 +57,18 @@ public record ValueOverlay<T>(@JsonValue List<Run<T>> runs) {
    */
   public ValueMesh<T> toMesh(int size, T missing) {
     return ValueMesh.filled(size, missing).with(this);
+  }
+
+  /** Returns whether the same ranks have equal values. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof ValueOverlay<?> it
+        && Runs.comparable(runs).equals(Runs.comparable(it.runs));
+  }
+
+  @Override
+  public int hashCode() {
+    return Runs.comparable(runs).hashCode();
   }
 
   @Override

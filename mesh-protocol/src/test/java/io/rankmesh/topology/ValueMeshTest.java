@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.topology.ValueMesh.Run;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -38,6 +41,56 @@ class ValueMeshTest {
     assertThat(apart.runs()).containsExactly(new Run<>(0, 3, "a"), new Run<>(3, 4, "b"));
     assertThat(apart).isEqualTo(ValueMesh.of(4, rank -> rank < 3 ? "a" : "b"));
     assertThat(apart).hasToString("ranks 0-2 a, rank 3 b");
+  }
+
+  /** Equal to any other with its word, as entities often are. */
+  private record Count(String word, int count) {
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Count it && it.word.equals(word);
+    }
+
+    @Override
+    public int hashCode() {
+      return word.hashCode();
+    }
+  }
+
+  @Test
+  void aRankKeepsItsValueAlthoughItEqualsThatOfItsNeighbour() {
+    ValueMesh<Count> counts = ValueMesh.of(3, rank -> new Count("a", rank));
+    ValueMesh<Optional<Set<Integer>>> orders =
+        ValueMesh.of(2, rank -> Optional.of(new LinkedHashSet<>(List.of(rank, 1 - rank))));
+
+    assertThat(counts.values()).extracting(Count::count).containsExactly(0, 1, 2);
+    assertThat(counts.map(Count::count).values()).containsExactly(0, 1, 2);
+    assertThat(orders).hasToString("rank 0 Optional[[0, 1]], rank 1 Optional[[1, 0]]");
+  }
+
+  @Test
+  void ranksShareNoMutableValue() {
+    ValueMesh<List<String>> lists = ValueMesh.of(3, _ -> new ArrayList<>());
+
+    lists.get(0).add("a");
+
+    assertThat(lists.values()).containsExactly(List.of("a"), List.of(), List.of());
+  }
+
+  @Test
+  void meshesOfEqualValuesAreEqualAndPrintAlike() {
+    ValueMesh<List<String>> apart = ValueMesh.of(3, _ -> new ArrayList<>(List.of("a")));
+    ValueMesh<List<String>> filled = ValueMesh.filled(3, List.of("a"));
+
+    assertThat(apart).isEqualTo(filled).hasSameHashCodeAs(filled).hasToString("ranks 0-2 [a]");
+    assertThat(new ValueOverlay<>(apart.runs()))
+        .isEqualTo(new ValueOverlay<>(filled.runs()))
+        .hasSameHashCodeAs(new ValueOverlay<>(filled.runs()));
+  }
+
+  @Test
+  void immutableRecordsWithTheSameComponentsAreOneRun() {
+    assertThat(ValueMesh.of(3, _ -> Optional.of(new Count(new String("a"), 1000))).runs())
+        .hasSize(1);
   }
 
   @Test
