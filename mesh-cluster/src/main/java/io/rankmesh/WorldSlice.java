@@ -254,17 +254,16 @@ public sealed class WorldSlice permits World {
 
   /**
    * Returns the actors with this name on every rank. Another application may have started them, or
-   * may start them later. {@link ActorMesh#forKey} takes them for a spawn on the whole world.
+   * may start them later. They have {@linkplain ActorMesh#forKey keys} only if the world is a
+   * service.
    *
    * @param messages type of the messages that the actors accept; other messages are returned
    *     ({@link ActorMesh#withReturnHandler})
    */
   public <M> ActorMesh<M> actors(String name, Class<M> messages) {
-    // A service runs on its whole world. A spawn may cover this slice, or any larger one.
+    // A service runs on its whole world. A spawn may cover any slice.
     Optional<Slice> whole =
-        slice.isAll() || ServiceClient.isService(client)
-            ? Optional.of(Slice.all(slice.base()))
-            : Optional.empty();
+        ServiceClient.isService(client) ? Optional.of(Slice.all(slice.base())) : Optional.empty();
     return new ActorMesh<>(client, shared(name, whole), slice);
   }
 

@@ -81,7 +81,7 @@ class KeysTest {
   }
 
   @Test
-  void actorsThatAreFoundOnASliceHaveNoKeysBecauseTheirSpawnIsUnknown() {
+  void actorsThatAreFoundByNameHaveNoKeysBecauseTheirSpawnIsUnknown() {
     World world = world("found");
     ActorMesh<Command> some =
         world.slice("slot", Selection.range(0, 2)).actors("echo", Command.class);
@@ -90,8 +90,8 @@ class KeysTest {
         .isThrownBy(() -> some.forKey("a"))
         .withMessageStartingWith("found[slot=0..2].echo: ")
         .withMessageContaining("at(shape().rankOfKey(key))");
-    assertThat(ranks(world.actors("echo", Command.class).forKey("a")))
-        .containsExactly(Shape.of(4).rankOfKey("a"));
+    assertThatIllegalStateException()
+        .isThrownBy(() -> world.actors("echo", Command.class).forKey("a"));
   }
 
   @Test
