@@ -40,6 +40,6 @@ public record Closure(
         version,
         isOfShell,
         sessionTimeout,
-        statics.map(own -> own.offer(system)));
+        statics);
   }
 }

@@ -94,7 +94,9 @@ public final class CodeServer implements Extension {
       DIGESTS,
       /** The {@link Fingerprint} of a class, with a digest for each library class that it uses. */
       ALL_DIGESTS,
-      INITIALIZER
+      INITIALIZER,
+      /** The value of a static field, by its {@link StaticValues.Entry#key}. */
+      STATIC_VALUE
     }
   }
 
@@ -126,7 +128,7 @@ public final class CodeServer implements Extension {
    * @param states the keys of its RankLocals, which must not be garbage collected while it runs
    * @param variables the JShell variables that it and its initializers use
    * @param inputs the static fields and environment variables that they use
-   * @param paths the Paths and Files that the function has captured
+   * @param paths the Paths and Files that the function has captured, or reads from static fields
    */
   public record Prepared(
       Closure closure,
@@ -244,6 +246,7 @@ public final class CodeServer implements Extension {
       }
     }
     StaticInputs.Snapshot inputs = statics.read(owner, code, ofWorld, isRecorded, codec);
+    paths.addAll(inputs.paths());
     return new Prepared(
         new Closure(
             bytes, actor, source, version(), isOfShell, renewer.add(ranks), inputs.values()),
@@ -426,15 +429,19 @@ public final class CodeServer implements Extension {
               .map(loader ->
                   fingerprint(loader, fetch.name(), fetch.kind() == Fetch.Kind.ALL_DIGESTS))
               .map(codec::serialize);
-      case INITIALIZER -> Optional.ofNullable(initializers.get(fetch.name())).flatMap(this::offer);
+      case INITIALIZER ->
+          Optional.ofNullable(initializers.get(fetch.name()))
+              .map(Initializer::bytes)
+              .flatMap(this::offer);
+      case STATIC_VALUE -> statics.serialize(fetch.name()).flatMap(this::offer);
     };
   }
 
-  private Optional<byte[]> offer(Initializer initializer) {
+  private Optional<byte[]> offer(byte[] value) {
     try {
-      return Optional.of(LargeValues.offer(system, initializer.bytes()));
+      return Optional.of(LargeValues.offer(system, value));
     } catch (MeshException e) {
-      LOG.error("cannot send the initializer of a RankLocal: {}", e.getMessage());
+      LOG.error("cannot send a static field or the initializer of a RankLocal: {}", e.getMessage());
       return Optional.empty();
     }
   }

@@ -5,13 +5,19 @@ import java.io.File;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.math.MathContext;
 import java.net.URI;
 import java.net.URL;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
+import java.text.DecimalFormat;
+import java.text.SimpleDateFormat;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Date;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -55,6 +61,7 @@ final class DataDigest {
           Locale.class,
           Charset.class,
           Pattern.class,
+          MathContext.class,
           OptionalInt.class,
           OptionalLong.class,
           OptionalDouble.class);
@@ -80,6 +87,7 @@ final class DataDigest {
   private final boolean hasSecrets;
   private final IdentityHashMap<Object, Long> known = new IdentityHashMap<>();
   private final Set<Class<?>> classes = Collections.newSetFromMap(new IdentityHashMap<>());
+  private long size;
 
   /**
    * @param isOwn whether a class is the application's, so that its fields count
@@ -106,12 +114,26 @@ final class DataDigest {
     return Optional.of(digest(value, 0)).filter(digest -> digest != NO_DATA);
   }
 
+  /**
+   * Returns the digest of a field's value, which for a constant of an enum is that of its state.
+   */
+  Optional<Long> of(Field field, @Nullable Object value) {
+    return field.isEnumConstant() && value != null ? Optional.of(ofParts(value, 0)) : of(value);
+  }
+
+  /** Returns how many elements and characters the digests have covered. */
+  long size() {
+    return size;
+  }
+
   /** Returns the application's classes whose instances the digests have covered. */
   Set<Class<?>> classes() {
     return classes;
   }
 
+  @SuppressWarnings("JavaUtilDate") // applications have them
   private long digest(@Nullable Object value, int depth) {
+    size += value instanceof String text ? text.length() : 1;
     return switch (value) {
       case null -> NULL;
       case String text -> text(text);
@@ -121,6 +143,11 @@ final class DataDigest {
       case Enum<?> constant ->
           mix(text(constant.getDeclaringClass().getName()), text(constant.name()));
       case Class<?> type -> text(type.getName());
+      case Date date -> mix(13, date.getTime());
+      case BitSet bits -> ofArray(bits.toLongArray(), depth);
+      case DateTimeFormatter format -> mix(14, text(format.toString()));
+      case SimpleDateFormat format -> mix(14, text(format.toPattern()));
+      case DecimalFormat format -> mix(14, text(format.toPattern()));
       case Pattern pattern -> mix(text(pattern.pattern()), pattern.flags());
       default -> {
         if (isPlain(value.getClass())) {
@@ -145,12 +172,7 @@ final class DataDigest {
       return ofArray(value, depth);
     } else if (!type.isHidden() && isOwn.test(type)) {
       classes.add(type);
-      digest = text(type.getName());
-      for (Field field : FIELDS.get(type)) {
-        if (hasSecrets || !Settings.isSecret(field.getName())) {
-          digest += mix(text(field.getName()), digest(read(field, value), depth));
-        }
-      }
+      digest = text(type.getName()) + ofFields(value, depth);
     } else if (value instanceof Optional<?> optional) {
       digest = mix(8, digest(optional.orElse(null), depth));
     } else if (value instanceof AtomicReference<?> reference) {
@@ -172,6 +194,21 @@ final class DataDigest {
     return digest;
   }
 
+  /** Returns the digest of what a lambda has captured. */
+  long ofFields(Object lambda) {
+    return ofFields(lambda, 0);
+  }
+
+  private long ofFields(Object value, int depth) {
+    long digest = 0;
+    for (Field field : FIELDS.get(value.getClass())) {
+      if (hasSecrets || !Settings.isSecret(field.getName())) {
+        digest += mix(text(field.getName()), digest(read(field, value), depth));
+      }
+    }
+    return digest;
+  }
+
   private long ofArray(Object array, int depth) {
     IntToLongFunction element =
         switch (array) {
@@ -185,6 +222,7 @@ final class DataDigest {
           default -> i -> Array.getLong(array, i);
         };
     int length = Array.getLength(array);
+    size += length;
     long digest = mix(10, length);
     for (int i = 0; i < length; i++) {
       digest = mix(digest, element.applyAsLong(i));

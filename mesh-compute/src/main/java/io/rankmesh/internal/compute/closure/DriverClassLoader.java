@@ -152,7 +152,20 @@ final class DriverClassLoader extends ClassLoader {
    * of the driver interrupts the thread.
    */
   byte[] initializer(String id) throws InterruptedException, ExecutionException {
-    CompletableFuture<byte[]> reply = fetch(Fetch.Kind.INITIALIZER, id);
+    return await(fetch(Fetch.Kind.INITIALIZER, id));
+  }
+
+  /** Fetches the value of a static field, as {@link #initializer} does. */
+  byte[] staticValue(String key) throws InterruptedException {
+    try {
+      return await(fetch(Fetch.Kind.STATIC_VALUE, key));
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("cannot fetch the static field " + key, e.getCause());
+    }
+  }
+
+  private static byte[] await(CompletableFuture<byte[]> reply)
+      throws InterruptedException, ExecutionException {
     try {
       return reply.get();
     } finally {

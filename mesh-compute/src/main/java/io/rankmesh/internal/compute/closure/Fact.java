@@ -22,6 +22,9 @@ sealed interface Fact {
 
   record Read(Static field) implements Fact {}
 
+  /** One of its reads of a field is in a statement that logs or prints. */
+  record Logged(Static field) implements Fact {}
+
   /**
    * It assigns a static field.
    *

@@ -58,7 +58,23 @@ final class MethodScanner {
   private static final Pattern READS_PROPERTY =
       Pattern.compile(
           "java.lang.(System.getPropert(y|ies)|Integer.getInteger|Long.getLong|Boolean.getBoolean)");
-  private static final Set<String> RETURNS_PART = Set.of("get", "getOrDefault", "getProperty");
+  private static final Pattern LOGS =
+      Pattern.compile(
+          "java.io.PrintStream.print.*|.*Logger.(log|trace|debug|fine|info|warn|warning|error|severe)");
+  private static final Set<String> RETURNS_PART =
+      Set.of(
+          "get",
+          "getOrDefault",
+          "getProperty",
+          "getFirst",
+          "getLast",
+          "getValue",
+          "values",
+          "entrySet",
+          "iterator",
+          "next");
+  private static final Set<String> FILLS_ARGUMENT =
+      Set.of("read", "readFully", "readNBytes", "nextBytes");
   private static final Set<Place> UNKNOWN = Set.of();
 
   private final String method;
@@ -226,6 +242,13 @@ final class MethodScanner {
     List<Set<Place>> arguments = popArguments(call.typeSymbol(), !isStatic);
     String callee = key(owner, signature, isStatic);
     pass(arguments, callee);
+    if (LOGS.matcher(owner + "." + name).matches()) {
+      for (Fact fact : List.copyOf(facts.subList(statement, facts.size()))) {
+        if (fact instanceof Fact.Read(Static field)) {
+          facts.add(new Fact.Logged(field));
+        }
+      }
+    }
     push(
         size(call.typeSymbol().returnType()),
         owner.startsWith("java.")
@@ -246,6 +269,10 @@ final class MethodScanner {
       flow(arguments.getFirst(), use);
     } else if (callee.equals("java.lang.System.arraycopy")) {
       flow(arguments.get(2), Use.CHANGE);
+    } else if (!isStatic && arguments.size() > 1 && FILLS_ARGUMENT.contains(name)) {
+      flow(arguments.get(1), Use.CHANGE);
+    } else if (arguments.size() == 2 && name.equals("forEach")) {
+      arguments.getLast().forEach(element -> flow(arguments.getFirst(), element));
     } else if (MODIFIES_ARGUMENT.matcher(callee).matches()
         || (!isStatic && owner.startsWith("java.util.") && MODIFIES.matcher(name).matches())) {
       flow(arguments.getFirst(), Use.CHANGE);
@@ -262,7 +289,9 @@ final class MethodScanner {
     return UNKNOWN;
   }
 
+  /** A lambda stands for its last parameter, to which {@code forEach} passes the elements. */
   private void link(InvokeDynamicInstruction call) {
+    Set<Place> lambda = UNKNOWN;
     List<Set<Place>> captured = popArguments(call.typeSymbol(), false);
     for (ConstantDesc argument : call.bootstrapArgs()) {
       if (argument instanceof DirectMethodHandleDesc target
@@ -277,11 +306,13 @@ final class MethodScanner {
         } else if (owner.startsWith("java.util.") && !captured.isEmpty()) {
           callJdk(owner, target.methodName(), isStatic, captured);
         } else {
-          pass(captured, key(owner, signature, isStatic));
+          String callee = key(owner, signature, isStatic);
+          pass(captured, callee);
+          lambda = Set.of(new Parameter(callee, target.invocationType().parameterCount() - 1));
         }
       }
     }
-    push(size(call.typeSymbol().returnType()), UNKNOWN);
+    push(size(call.typeSymbol().returnType()), lambda);
   }
 
   private void pass(List<Set<Place>> arguments, String callee) {

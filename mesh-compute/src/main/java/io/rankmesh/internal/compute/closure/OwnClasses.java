@@ -1,6 +1,7 @@
 package io.rankmesh.internal.compute.closure;
 
 import io.rankmesh.internal.compute.closure.Fact.Static;
+import io.rankmesh.internal.compute.closure.Reach.Assignment;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
@@ -10,11 +11,13 @@ import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
@@ -26,13 +29,21 @@ import org.jspecify.annotations.Nullable;
 final class OwnClasses {
   static final String INITIALIZER = "<clinit>()V";
 
+  private static final Pattern FUNCTIONAL =
+      Pattern.compile("java.(lang.Runnable|util.concurrent.Callable|util.function..*)");
+
   private final Class<?> main;
+  private final List<String> callers =
+      StackWalker.getInstance()
+          .walk(frames -> frames.map(StackWalker.StackFrame::getClassName).distinct().toList());
   private final ClassDigests digests;
   private final Optional<Path> ownJar;
   private final Map<String, Optional<Parsed>> parsed = new HashMap<>();
   private final Map<String, Set<String>> supertypes = new HashMap<>();
   private final Map<Code, List<Fact>> facts = new HashMap<>();
-  private @Nullable Set<String> all; // null until a call may have several targets
+  private final Set<String> indexed = new HashSet<>();
+  private final Map<Static, List<Assignment>> assignments = new HashMap<>();
+  private @Nullable Set<String> all; // null until it is needed
 
   /** A method of the application. */
   record Code(String owner, String signature) {}
@@ -103,6 +114,29 @@ final class OwnClasses {
                 .orElse(List.of()));
   }
 
+  /** Returns the assignments of a field in its own class, and in those of the driver. */
+  List<Assignment> assignments(Static field) {
+    if (indexed.isEmpty()) {
+      ofDriver().forEach(this::index);
+    }
+    index(field.owner());
+    return List.copyOf(assignments.getOrDefault(field, List.of()));
+  }
+
+  private void index(String type) {
+    if (indexed.add(type)) {
+      for (Code method : methods(type)) {
+        for (Fact fact : facts(method)) {
+          if (fact instanceof Fact.Write write) {
+            resolve(write.field())
+                .map(field -> assignments.computeIfAbsent(field, _ -> new ArrayList<>()))
+                .ifPresent(known -> known.add(new Assignment(method, write)));
+          }
+        }
+      }
+    }
+  }
+
   List<Code> methods(String name) {
     return parse(name).stream()
         .flatMap(type -> type.methods().keySet().stream())
@@ -125,15 +159,28 @@ final class OwnClasses {
     return found;
   }
 
-  /** Returns the classes that extend or implement one, among those that the main class uses. */
+  /** Returns the classes that extend or implement one, among those of the driver. */
   List<String> subtypes(String name) {
-    if (parse(name).filter(type -> !type.model().flags().has(AccessFlag.FINAL)).isEmpty()) {
+    if (parse(name).filter(type -> type.model().flags().has(AccessFlag.FINAL)).isPresent()) {
       return List.of();
     }
+    return ofDriver().stream().filter(other -> supertypes(other).contains(name)).toList();
+  }
+
+  /** Returns whether a call on this type may run a method of an item, such as a Callable. */
+  boolean mayBeImplemented(String name) {
+    return contains(name) || FUNCTIONAL.matcher(name).matches();
+  }
+
+  /** Returns the classes that the main class uses, or its callers in the driver. */
+  Set<String> ofDriver() {
     if (all == null) {
-      all = digests.reachableFrom(List.of(main.getName()), this::contains).keySet();
+      List<String> roots = new ArrayList<>(callers);
+      roots.removeIf(caller -> !contains(caller));
+      roots.add(main.getName());
+      all = digests.reachableFrom(roots, this::contains).keySet();
     }
-    return all.stream().filter(other -> supertypes(other).contains(name)).toList();
+    return all;
   }
 
   /** Returns the method that runs for an instance of this class, if it is the application's. */

@@ -60,8 +60,8 @@ final class RankResources implements Extension {
   }
 
   /**
-   * Returns a serialized function, or its static fields. A large one is fetched from the driver and
-   * shared by this node's ranks; a failed fetch is not cached.
+   * Returns a serialized function. A large one is fetched from the driver and shared by this node's
+   * ranks; a failed fetch is not cached.
    */
   synchronized CompletableFuture<byte[]> fetch(byte[] offered) {
     if (!LargeValues.isReference(offered)) {

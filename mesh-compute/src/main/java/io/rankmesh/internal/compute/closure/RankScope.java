@@ -59,7 +59,6 @@ public final class RankScope implements TaskContext, AutoCloseable {
     private final ClassLoader loader;
     private final GraphCodec codec;
     private volatile @Nullable CompletableFuture<byte[]> bytes; // the serialized function
-    private volatile @Nullable CompletableFuture<byte[]> staticBytes;
 
     /**
      * Gets the proc's {@link Session} and class loader for a function, without blocking.
@@ -106,14 +105,7 @@ public final class RankScope implements TaskContext, AutoCloseable {
           function.driver().path().address().hasLocalScope()
               ? Jvm.DRIVER
               : isOfWorld ? Jvm.WORLD : Jvm.HOST;
-      return new ReceivedStatics(
-          sent,
-          jvm,
-          () -> {
-            staticBytes = RankResources.get(system).fetch(sent.values());
-            return LargeValues.await(staticBytes);
-          },
-          codec);
+      return new ReceivedStatics(sent, jvm, key -> fetch(driver.staticValue(key)), codec);
     }
 
     /**

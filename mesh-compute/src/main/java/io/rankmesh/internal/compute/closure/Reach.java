@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -58,11 +57,12 @@ final class Reach {
         case Fact.Instance(String type) -> onInstance(type);
         case Fact.Read(Static field) -> classes.resolve(field).ifPresent(this::onRead);
         case Fact.Write write -> classes.resolve(write.field()).ifPresent(written::add);
+        case Fact.Logged _ -> {}
         case Fact.Flow(Place from, Place to) ->
             sources.computeIfAbsent(to, _ -> new ArrayList<>()).add(from);
       }
     }
-    for (Place place : origins(Use.CHANGE)) {
+    for (Place place : origins(Use.CHANGE, sources)) {
       if (place instanceof Static field) {
         classes.resolve(field).ifPresent(written::add);
       }
@@ -98,7 +98,7 @@ final class Reach {
   private void onCall(Fact.Call call) {
     calls.add(call);
     classes.resolve(call.owner(), call.signature()).ifPresent(this::enter);
-    if (call.isVirtual() && classes.contains(call.owner())) {
+    if (call.isVirtual() && classes.mayBeImplemented(call.owner())) {
       virtualCalls.add(call);
       // The receiver may be an item or a message, which no reachable code creates.
       Stream.concat(instances.stream(), classes.subtypes(call.owner()).stream())
@@ -122,33 +122,23 @@ final class Reach {
 
   private void onRead(Static field) {
     if (read.add(field)) {
-      for (Assignment assignment : assignments(field)) {
+      for (Assignment assignment : classes.assignments(field)) {
         assignment.write().source().stream()
             .filter(fact ->
                 assignment.isInitial() || (fact instanceof Fact.Call call && call.isLambda()))
             .forEach(this::add);
       }
+      // A static block may fill the field's object after the assignment.
+      classes.facts(new Code(field.owner(), OwnClasses.INITIALIZER)).stream()
+          .dropWhile(fact -> !fact.equals(new Fact.Read(field)))
+          .takeWhile(fact -> !(fact instanceof Fact.Write))
+          .filter(Fact.Read.class::isInstance)
+          .forEach(this::add);
     }
   }
 
-  /** Returns the assignments of a field in its own class and in the main class. */
-  List<Assignment> assignments(Static field) {
-    List<Assignment> found = new ArrayList<>();
-    for (String type : new HashSet<>(List.of(field.owner(), classes.main().getName()))) {
-      for (Code method : classes.methods(type)) {
-        for (Fact fact : classes.facts(method)) {
-          if (fact instanceof Fact.Write write
-              && write.field().name().equals(field.name())
-              && classes.resolve(write.field()).equals(Optional.of(field))) {
-            found.add(new Assignment(method, write));
-          }
-        }
-      }
-    }
-    return found;
-  }
-
-  private Set<Place> origins(Use use) {
+  /** Returns the places whose objects come to a use, given the direct sources of each place. */
+  static Set<Place> origins(Use use, Map<Place, List<Place>> sources) {
     Set<Place> found = new HashSet<>();
     Queue<Place> next = new ArrayDeque<>(List.of(use));
     for (Place place = next.poll(); place != null; place = next.poll()) {
@@ -188,7 +178,7 @@ final class Reach {
   Set<Variable> variables() {
     Set<Variable> named = new HashSet<>();
     for (Use use : List.of(Use.VARIABLE, Use.PROPERTY)) {
-      for (Place place : origins(use)) {
+      for (Place place : origins(use, sources)) {
         if (place instanceof Fact.Text(String name) && !name.isEmpty()) {
           named.add(new Variable(name, use == Use.PROPERTY));
         }

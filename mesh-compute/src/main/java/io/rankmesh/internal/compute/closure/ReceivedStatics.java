@@ -2,10 +2,12 @@ package io.rankmesh.internal.compute.closure;
 
 import io.rankmesh.internal.compute.closure.StaticValues.Entry;
 import io.rankmesh.internal.compute.graph.GraphCodec;
+import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +40,6 @@ final class ReceivedStatics {
   private final Jvm jvm;
   private final Values values;
   private final GraphCodec codec;
-  private @Nullable Map<?, ?> fetched;
   private final List<Slot> held = new ArrayList<>();
   private final List<Bound> watched = new ArrayList<>();
 
@@ -50,9 +51,9 @@ final class ReceivedStatics {
     WORLD
   }
 
-  /** Fetches {@link StaticValues#values}. */
+  /** Fetches the value of an {@link Entry#key} from the driver; no bytes if that has none. */
   interface Values {
-    byte[] fetch() throws InterruptedException;
+    byte[] fetch(String key) throws InterruptedException;
   }
 
   private record Bound(Entry entry, Field field) {
@@ -180,31 +181,72 @@ final class ReceivedStatics {
   }
 
   private void assign(Bound bound) throws InterruptedException {
+    Field field = bound.field();
+    if (field.isEnumConstant()) {
+      throw refusal(
+          bound,
+          "is a constant of an enum; copy the parts that the function needs to local variables");
+    }
+    Object own = DataDigest.read(field, null);
     if (bound.isFinal()) {
-      throw new IllegalStateException(
-          "the static field %s has another value on this rank than in the driver, and is final; remove `final`, so that the ranks get the driver's value, or %s"
-              .formatted(bound.entry(), REMEDY));
+      if (own == null || !isContainer(own) || !fill(own, fetch(bound)) || !isSame(bound)) {
+        throw refusal(
+            bound,
+            "is final; remove `final`, so that the ranks get the driver's value, or " + REMEDY);
+      }
+      return;
     }
-    if (fetched == null) {
-      fetched = codec.deserialize(values.fetch(), Map.class);
-    }
-    Optional<?> value =
-        Optional.ofNullable((byte[]) fetched.get(bound.entry().toString()))
-            .map(bytes -> codec.deserialize(bytes, Optional.class))
-            .orElseThrow(() ->
-                new IllegalStateException(
-                    "the static field %s has another value on this rank than in the driver, and can't be serialized; let its type implement java.io.Serializable, or copy the parts that the function needs to local variables"
-                        .formatted(bound.entry())));
     try {
-      bound.field().set(null, value.orElse(null));
+      field.set(null, fetch(bound));
     } catch (IllegalAccessException e) {
-      throw new IllegalStateException(bound.field() + " has been made accessible", e);
+      throw new IllegalStateException(field + " has been made accessible", e);
     }
+  }
+
+  private @Nullable Object fetch(Bound bound) throws InterruptedException {
+    Entry entry = bound.entry();
+    byte[] bytes = entry.value().length > 0 ? entry.value() : values.fetch(entry.key());
+    if (bytes.length == 0) {
+      throw refusal(
+          bound,
+          "can't be serialized, or the driver has modified it during the call; let its type implement java.io.Serializable, or copy the parts that the function needs to local variables");
+    }
+    Optional<?> value = codec.deserialize(bytes, Optional.class);
+    return value.orElse(null);
+  }
+
+  private static boolean isContainer(Object value) {
+    return value instanceof Collection || value instanceof Map || value.getClass().isArray();
+  }
+
+  /** Gives the object of a final field the driver's elements, and returns whether it takes them. */
+  @SuppressWarnings("unchecked") // both are values of one field
+  private static boolean fill(Object own, @Nullable Object sent) {
+    try {
+      if (own instanceof Collection<?> elements && sent instanceof Collection<?> others) {
+        elements.clear();
+        ((Collection<Object>) elements).addAll(others);
+      } else if (own instanceof Map<?, ?> map && sent instanceof Map<?, ?> other) {
+        map.clear();
+        ((Map<Object, Object>) map).putAll(other);
+      } else if (sent != null && Array.getLength(own) == Array.getLength(sent)) {
+        System.arraycopy(sent, 0, own, 0, Array.getLength(own));
+      }
+      return true;
+    } catch (UnsupportedOperationException immutable) {
+      return false;
+    }
+  }
+
+  private static IllegalStateException refusal(Bound bound, String reason) {
+    return new IllegalStateException(
+        "the static field %s has another value on this rank than in the driver, and %s"
+            .formatted(bound.entry(), reason));
   }
 
   private boolean isSame(Bound bound) {
     return new DataDigest(type -> sent.classes().contains(type.getName()), true)
-        .of(DataDigest.read(bound.field(), null))
+        .of(bound.field(), DataDigest.read(bound.field(), null))
         .equals(Optional.of(bound.entry().digest()));
   }
 

@@ -8,11 +8,14 @@ import io.rankmesh.internal.compute.closure.Reach.Assignment;
 import io.rankmesh.internal.compute.graph.Digests;
 import io.rankmesh.internal.compute.graph.GraphCodec;
 import io.rankmesh.internal.settings.Settings;
+import java.io.File;
 import java.lang.invoke.MethodHandleInfo;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.SerializedLambda;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -24,7 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,12 +40,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class StaticInputs {
   private static final Logger LOG = LoggerFactory.getLogger(StaticInputs.class);
-  private static final Pattern ASKS_MACHINE =
-      Pattern.compile(
-          "java.(lang.(Runtime[.]|Process|management)|net.(InetAddress.getLocal|NetworkInterface)"
-              + "|nio.file.Files.createTemp|io.File.createTemp|lang.System.lineSeparator)");
-  private static final Pattern ASKS_CLOCK =
-      Pattern.compile("java.(lang.System.(nanoTime|currentTimeMillis)|time.\\w+.now)[(]");
+
+  /** A value with so few elements goes with the call, so that the driver may modify it at once. */
+  private static final int SENT_AT_ONCE = 1000;
+
+  private static final byte[] NO_BYTES = {};
 
   private final Map<Class<?>, OwnClasses> applications = new HashMap<>();
   private final Map<Function, Analysis> analyses = new HashMap<>();
@@ -51,17 +54,27 @@ public final class StaticInputs {
    */
   private final Set<Static> ofRanks = new HashSet<>();
 
-  /** The values that were sent last, so that a loop of jobs serializes them once. */
-  private Optional<StaticValues> last = Optional.empty();
+  /** The methods that the functions so far may run. */
+  private final Set<Code> ofFunctions = new HashSet<>();
+
+  /** The last value of each field, so that a loop of jobs serializes it once. */
+  private final Map<Field, OfferedStatic> last = new HashMap<>();
+
+  /** By their keys. The snapshots of running calls keep their values alive. */
+  private final Map<String, WeakReference<OfferedStatic>> offered = new ConcurrentHashMap<>();
 
   /**
    * The inputs of one call.
    *
+   * @param offered what the ranks can fetch while this snapshot is reachable
+   * @param paths the Paths and Files that are the values of fields
    * @param digests of the fields that count for resuming, without secrets
    * @param variables those that count for resuming
    */
   public record Snapshot(
       Optional<StaticValues> values,
+      List<OfferedStatic> offered,
+      List<Object> paths,
       Map<String, NamedDigest> digests,
       List<Variable> variables,
       boolean mayWriteFiles) {}
@@ -80,7 +93,7 @@ public final class StaticInputs {
    * @param variables those from which its class initializes it
    * @param initial the value that its class gives it, if that is a literal
    * @param isSetByDriver whether code that the function does not reach gives it a value
-   * @param isChosenLambda whether code outside the initializer of its class assigns a lambda to it
+   * @param marksRun whether it only marks or times a run, and so has another value in each run
    */
   private record Candidate(
       Static name,
@@ -88,7 +101,7 @@ public final class StaticInputs {
       Set<Variable> variables,
       Optional<Object> initial,
       boolean isSetByDriver,
-      boolean isChosenLambda) {}
+      boolean marksRun) {}
 
   /** Returns the code that an object in a serialized function brings with it. */
   static Optional<Fact> rootOf(Object object) {
@@ -127,7 +140,9 @@ public final class StaticInputs {
             new Function(owner, Set.copyOf(roots)), _ -> analyse(classes, roots));
     DataDigest data = new DataDigest(type -> classes.contains(type.getName()), true);
     List<StaticValues.Entry> entries = new ArrayList<>();
-    Map<String, @Nullable Object> values = new HashMap<>();
+    List<OfferedStatic> values = new ArrayList<>();
+    List<Object> paths = new ArrayList<>();
+    Set<Class<?>> covered = data.classes();
     Map<String, NamedDigest> digests = new HashMap<>();
     for (Candidate candidate : analysis.fields()) {
       Field field = candidate.field();
@@ -141,30 +156,42 @@ public final class StaticInputs {
         continue;
       }
       Object value = DataDigest.read(field, null);
+      long before = data.size();
+      Optional<Long> ofData = digest(data, field, value);
       Optional<Long> digest =
-          digest(data, value)
-              .or(() ->
-                  candidate.isChosenLambda() && !isShared
-                      ? digestOfLambda(value, codec)
-                      : Optional.empty());
+          ofData.or(() ->
+              candidate.isSetByDriver() && !isShared && !Modifier.isFinal(field.getModifiers())
+                  ? digestOfStrategy(value, data, codec)
+                  : Optional.empty());
       if (digest.isEmpty()) {
         continue;
       }
-      int identity = DataDigest.isPlain(field.getType()) ? 0 : System.identityHashCode(value);
+      OfferedStatic own =
+          offer(
+              field,
+              StaticValues.Entry.key(candidate.name().toString(), digest.get()),
+              value,
+              () -> digest(new DataDigest(covered::contains, true), field, value).equals(ofData),
+              codec);
+      values.add(own);
       var entry =
           new StaticValues.Entry(
               candidate.name().owner(),
               field.getName(),
               digest.get(),
-              identity,
+              DataDigest.isPlain(field.getType()) ? 0 : System.identityHashCode(value),
               isUnset(candidate, value),
-              isShared);
+              isShared,
+              data.size() - before <= SENT_AT_ONCE ? own.bytes().orElse(NO_BYTES) : NO_BYTES);
       entries.add(entry);
-      if (!Modifier.isFinal(field.getModifiers())) {
-        values.put(entry.toString(), value);
+      if (value instanceof Path || value instanceof File) {
+        paths.add(value);
       }
-      if (isRecorded && !ofRanks.contains(candidate.name()) && !isSecret(candidate)) {
-        digest(new DataDigest(type -> classes.contains(type.getName()), false), value)
+      if (isRecorded
+          && !ofRanks.contains(candidate.name())
+          && !candidate.marksRun()
+          && !isSecret(candidate)) {
+        digest(new DataDigest(type -> classes.contains(type.getName()), false), field, value)
             .or(() -> digest)
             .ifPresent(it -> ProgramDigests.putInput(digests, "the static field " + entry, it));
       }
@@ -176,11 +203,10 @@ public final class StaticInputs {
     }
     ofRanks.addAll(analysis.written());
     List<String> types = data.classes().stream().map(Class::getName).sorted().toList();
-    if (!entries.isEmpty() && last.filter(sent -> sent.fields().equals(entries)).isEmpty()) {
-      last = Optional.of(new StaticValues(entries, types, serialize(values, codec)));
-    }
     return new Snapshot(
-        entries.isEmpty() ? Optional.empty() : last,
+        entries.isEmpty() ? Optional.empty() : Optional.of(new StaticValues(entries, types)),
+        values,
+        paths,
         digests,
         analysis.variables().stream()
             .filter(variable -> !variable.isOfRanks(ofWorld) && !variable.isSecret())
@@ -188,19 +214,27 @@ public final class StaticInputs {
         analysis.mayWriteFiles());
   }
 
-  private static Optional<Long> digest(DataDigest data, @Nullable Object value) {
+  private static Optional<Long> digest(DataDigest data, Field field, @Nullable Object value) {
     try {
-      return data.of(value);
+      return data.of(field, value);
     } catch (ConcurrentModificationException cacheInUse) {
       return Optional.empty();
     }
   }
 
-  private static Optional<Long> digestOfLambda(@Nullable Object lambda, GraphCodec codec) {
+  /**
+   * Returns the digest of a lambda or comparator that the driver has chosen. A rank in another JVM
+   * has another digest, and so takes the value, or refuses one that can't be serialized.
+   */
+  private static Optional<Long> digestOfStrategy(
+      @Nullable Object value, DataDigest data, GraphCodec codec) {
+    if (value == null || !(value.getClass().isHidden() || value instanceof Comparator)) {
+      return Optional.empty();
+    }
     try {
-      return Optional.of(Digests.of(codec.serialize(Optional.ofNullable(lambda))));
-    } catch (IllegalArgumentException unsent) { // a rank in another JVM refuses it
-      return Optional.of(0L);
+      return Optional.of(Digests.of(codec.serialize(value)));
+    } catch (IllegalArgumentException unsent) {
+      return Optional.of(data.ofFields(value));
     }
   }
 
@@ -228,17 +262,27 @@ public final class StaticInputs {
     };
   }
 
-  /** Leaves out what can't be serialized, which a rank refuses unless it has the same value. */
-  private static byte[] serialize(Map<String, @Nullable Object> values, GraphCodec codec) {
-    Map<String, byte[]> serialized = new HashMap<>();
-    values.forEach((name, value) -> {
-      try {
-        serialized.put(name, codec.serialize(Optional.ofNullable(value)));
-      } catch (IllegalArgumentException e) {
-        LOG.debug("the static field {} can't be sent", name, e);
-      }
-    });
-    return codec.serialize(serialized);
+  private OfferedStatic offer(
+      Field field,
+      String key,
+      @Nullable Object value,
+      BooleanSupplier isUnchanged,
+      GraphCodec codec) {
+    OfferedStatic known = last.get(field);
+    if (known == null || !known.has(key, value)) {
+      known = new OfferedStatic(key, value, isUnchanged, codec);
+      last.put(field, known);
+      offered.values().removeIf(reference -> reference.refersTo(null));
+      offered.put(key, new WeakReference<>(known));
+    }
+    return known;
+  }
+
+  /** Returns the serialized value for a {@link StaticValues.Entry#key}, if it can be sent. */
+  Optional<byte[]> serialize(String key) {
+    return Optional.ofNullable(offered.get(key))
+        .map(WeakReference::get)
+        .flatMap(OfferedStatic::bytes);
   }
 
   /**
@@ -260,13 +304,16 @@ public final class StaticInputs {
     }
   }
 
-  private static Analysis analyse(OwnClasses classes, Set<Fact> roots) {
+  private Analysis analyse(OwnClasses classes, Set<Fact> roots) {
     Reach reach = new Reach(classes, roots);
+    ofFunctions.addAll(reach.methods());
     Set<Static> names = new TreeSet<>(Comparator.comparing(Static::toString));
     names.addAll(reach.read());
+    Set<Static> changedOutside =
+        names.isEmpty() ? Set.of() : StaticChanges.outside(ofFunctions, classes);
     List<Candidate> fields = new ArrayList<>();
     for (Static name : names) {
-      List<Assignment> assignments = reach.assignments(name);
+      List<Assignment> assignments = classes.assignments(name);
       List<Assignment> initial = assignments.stream().filter(Assignment::isInitial).toList();
       Reach source =
           new Reach(classes, initial.stream().flatMap(it -> it.write().source().stream()).toList());
@@ -274,85 +321,38 @@ public final class StaticInputs {
       if (field.isEmpty()) {
         continue;
       }
-      boolean isSetByDriver = isSetByDriver(name, field.get(), reach, classes);
-      boolean isOfMachine =
-          !isSetByDriver
-              && DataDigest.isPlain(field.get().getType())
-              && source.variables().stream().allMatch(it -> it.isOfRanks(Map.of()))
-              && calls(source.calls(), ASKS_MACHINE);
-      if (!isOfMachine && !isStartTime(name, assignments, reach, classes)) {
+      boolean isSetByDriver = isSetByDriver(name, field.get(), changedOutside);
+      boolean marksRun = Incidental.marksRun(name, reach, classes);
+      boolean isOfJvm =
+          marksRun
+              || field.get().isEnumConstant()
+              || Incidental.describesJvm(field.get().getType(), source);
+      if (isSetByDriver || !isOfJvm) {
         Optional<Object> literal =
             initial.stream().allMatch(it -> it.write().isReset())
                 ? Optional.of(0)
                 : initial.getFirst().write().constant().filter(_ -> initial.size() == 1);
-        boolean isChosenLambda =
-            assignments.stream()
-                .filter(it -> !it.isInitial() && !it.write().source().isEmpty())
-                .anyMatch(it ->
-                    it.write().source().getLast() instanceof Fact.Call call && call.isLambda());
         fields.add(
-            new Candidate(
-                name, field.get(), source.variables(), literal, isSetByDriver, isChosenLambda));
+            new Candidate(name, field.get(), source.variables(), literal, isSetByDriver, marksRun));
       }
     }
     return new Analysis(fields, reach.written(), reach.variables(), reach.mayWriteFiles());
   }
 
   /** Returns whether code that the function does not reach gives a field its value. */
-  private static boolean isSetByDriver(Static name, Field field, Reach reach, OwnClasses classes) {
-    if (Modifier.isFinal(field.getModifiers())) {
-      return !field.getType().getPackageName().endsWith(".atomic")
-          && classes.methods(classes.main().getName()).stream()
-              .filter(method -> method.signature().startsWith("main("))
-              .anyMatch(main -> classes.facts(main).contains(new Fact.Flow(name, Fact.Use.CHANGE)));
-    }
-    // Parsers of arguments, such as picocli, assign annotated fields by reflection. A lambda may be
-    // the function of another job.
-    return field.getAnnotations().length > 0
-        || reach.assignments(name).stream()
-            .filter(it -> !it.isInitial() && !it.write().isReset())
-            .map(Assignment::method)
-            .anyMatch(method ->
-                !reach.methods().contains(method) && !method.signature().startsWith("lambda$"));
+  private static boolean isSetByDriver(Static name, Field field, Set<Static> changedOutside) {
+    // Parsers of arguments, such as picocli, assign annotated fields by reflection.
+    return Modifier.isFinal(field.getModifiers())
+        ? !field.getType().getPackageName().endsWith(".atomic") && changedOutside.contains(name)
+        : field.getAnnotations().length > 0 || changedOutside.contains(name);
   }
 
-  /**
-   * Returns whether a field only measures time: it is set from the clock and read only along with
-   * the clock, or holds an object like a stopwatch, whose constructor reads the clock.
-   */
-  private static boolean isStartTime(
-      Static name, List<Assignment> assignments, Reach reach, OwnClasses classes) {
-    List<Fact> source = assignments.stream().flatMap(it -> it.write().source().stream()).toList();
-    if (calls(source, ASKS_CLOCK)) {
-      return reach.methods().stream()
-          .map(classes::facts)
-          .filter(facts -> facts.contains(new Fact.Read(name)))
-          .allMatch(facts -> calls(facts, ASKS_CLOCK));
-    }
-    return source.stream()
-        .anyMatch(fact ->
-            fact instanceof Fact.Call call
-                && call.signature().startsWith("<init>")
-                && calls(classes.facts(new Code(call.owner(), call.signature())), ASKS_CLOCK)
-                && reach.methods().stream()
-                    .anyMatch(method ->
-                        method.owner().equals(call.owner())
-                            && !method.signature().startsWith("<init>")
-                            && calls(classes.facts(method), ASKS_CLOCK)));
-  }
-
-  private static boolean calls(Collection<? extends Fact> facts, Pattern methods) {
-    return facts.stream()
-        .anyMatch(
-            fact -> fact instanceof Fact.Call && methods.matcher(fact.toString()).lookingAt());
-  }
-
-  /** Skips the fields that compilers and agents add, and the constants of enums. */
+  /** Skips the fields that compilers and agents add. */
   private static Optional<Field> field(Static name, OwnClasses classes) {
     try {
       Class<?> owner = Class.forName(name.owner(), false, classes.main().getClassLoader());
       return Optional.of(owner.getDeclaredField(name.name()))
-          .filter(it -> !it.isSynthetic() && !it.isEnumConstant() && it.trySetAccessible());
+          .filter(it -> !it.isSynthetic() && it.trySetAccessible());
     } catch (ReflectiveOperationException | LinkageError onlyOnTheHosts) {
       return Optional.empty();
     }

@@ -42,9 +42,10 @@ class StaticInputsTest {
         .toList();
   }
 
-  private static ReceivedStatics acquire(Snapshot call, Jvm jvm) throws InterruptedException {
+  private ReceivedStatics acquire(Snapshot call, Jvm jvm) throws InterruptedException {
     StaticValues sent = call.values().orElseThrow();
-    ReceivedStatics received = new ReceivedStatics(sent, jvm, sent::values, CODEC);
+    ReceivedStatics received =
+        new ReceivedStatics(sent, jvm, key -> driver.serialize(key).orElse(new byte[0]), CODEC);
     received.acquire(Program.class.getClassLoader(), /* patience= */ Duration.ZERO);
     return received;
   }
@@ -63,10 +64,75 @@ class StaticInputsTest {
         "in a method reference",
         "in a method of the item",
         "in a captured object",
+        "in a static block",
+        "in an item with an interface of the JDK",
         "in an initializer"
       })
   void findsAFieldThatIsRead(String way) {
     assertThat(fields(Program.readingRate(way))).containsExactly("rate");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "filled",
+        "instance",
+        "INSTANCE",
+        "deadline",
+        "cores",
+        "since",
+        "order",
+        "step",
+        "format"
+      })
+  void findsAFieldThatTheDriverHasSet(String field) {
+    assertThat(fields(Program.readingWhatTheDriverHasSet(field))).containsExactly(field);
+  }
+
+  @Test
+  void findsARandomValueThatIsNotOnlyLogged() {
+    assertThat(fields(Program.returningId())).containsExactly("ID");
+  }
+
+  @Test
+  void doesNotRecordADeadline() {
+    assertThat(read(Program.readingWhatTheDriverHasSet("deadline")).digests()).isEmpty();
+  }
+
+  @Test
+  void serializesALargeValueOnlyForARankThatLacksIt() throws InterruptedException {
+    Program.table.values[0] = 1;
+    Snapshot call = read(Program.readingTable());
+    int writes = Program.Counted.WRITES.get();
+    acquire(call, Jvm.DRIVER).release();
+    assertThat(Program.Counted.WRITES).hasValue(writes);
+
+    Program.table = new Program.Counted();
+    acquire(call, Jvm.WORLD).release();
+
+    assertThat(Program.table.values[0]).isEqualTo(1);
+    assertThat(Program.Counted.WRITES).hasValueGreaterThan(writes);
+  }
+
+  @Test
+  void refusesALargeValueThatTheDriverHasModifiedSinceTheCall() {
+    Program.table.values[0] = 2;
+    Snapshot call = read(Program.readingTable());
+    Program.table.values[0] = 3;
+
+    assertThatThrownBy(() -> acquire(call, Jvm.WORLD))
+        .hasMessageContainingAll("Program.table", "modified it during the call");
+  }
+
+  @Test
+  void fillsAFinalCollection() throws InterruptedException {
+    Program.PRICES.put("tea", 2);
+    Snapshot call = read(Program.readingCollections());
+    Program.PRICES.clear();
+
+    acquire(call, Jvm.WORLD).release();
+
+    assertThat(Program.PRICES).isEqualTo(Map.of("tea", 2));
   }
 
   @Test
@@ -142,12 +208,12 @@ class StaticInputsTest {
   }
 
   @Test
-  void refusesAFinalFieldWithOtherContents() {
-    Program.PRICES.put("tea", 1);
-    Snapshot call = read(Program.readingCollections());
+  void refusesAFinalFieldThatCannotTakeOtherContents() {
+    Program.PRICES.put("coffee", 1);
+    Snapshot call = read(Program.readingImmutable());
     Program.PRICES.clear();
 
     assertThatThrownBy(() -> acquire(call, Jvm.WORLD))
-        .hasMessageContainingAll("Program.PRICES", "remove `final`");
+        .hasMessageContainingAll("Program.IMMUTABLE", "remove `final`");
   }
 }
