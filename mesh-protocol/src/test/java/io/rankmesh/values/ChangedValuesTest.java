@@ -27,6 +27,7 @@ import java.util.*;
 import java.util.concurrent.*;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -166,6 +167,14 @@ class ChangedValuesTest {
     }
   }
 
+  record OfParts(Map<Boolean, List<Integer>> it) implements MeshSerializable {}
+
+  record OfCollection(Collection<String> it) implements MeshSerializable {}
+
+  record OfEntry(Map.Entry<String, Object> it) implements MeshSerializable {}
+
+  record OfIterable(List<Iterable<?>> it) implements MeshSerializable {}
+
   static Stream<Arguments> refused() {
     SortedSet<String> byLength = new TreeSet<>(Comparator.comparing(String::length));
     String subclass = "$Discount would lose its class";
@@ -208,6 +217,8 @@ class ChangedValuesTest {
         arguments(new TwoConstructors(1, 2), "can't create", "make it a record"),
         arguments(new OtherNames(1, 2), "can't create", "name the parameters"),
         arguments(new ChangedValuesTest().new Inner(), "can't create", "make the class static"),
+        arguments(new OfEntry(Map.entry("a", 1L)), "field it ", "declare an exact type"),
+        arguments(new OfIterable(List.of(List.of(1L))), "field it ", "declare an exact type"),
         arguments(new Doubling(1), "the field x", "x() returns another value"),
         arguments(new Masking().with("b"), "the field secret", "getSecret() returns"));
   }
@@ -321,6 +332,27 @@ class ChangedValuesTest {
     assertThat(sent(new OfBuffer(littleEndian())).it().getFloat(0)).isEqualTo(1.5f);
     assertThat("A")
         .matches(sent(new OfPattern(Pattern.compile("a", Pattern.CASE_INSENSITIVE))).it());
+  }
+
+  @Test
+  void theResultOfPartitioningArrives() {
+    OfParts parts = new OfParts(Stream.of(1, 2).collect(Collectors.partitioningBy(i -> i > 1)));
+
+    assertThat(sent(parts)).isEqualTo(parts);
+  }
+
+  @Test
+  void aViewOfAListWithOneElementArrivesAsAList() {
+    Collection<String> view = Collections.unmodifiableCollection(List.of("a"));
+
+    assertThat(sent(new OfCollection(view)).it()).isInstanceOf(List.class).containsExactly("a");
+  }
+
+  @Test
+  void theSequencedKeysOfASortedMapKeepItsComparator() {
+    Set<String> keys = ((SortedMap<String, Integer>) ignoringCase()).sequencedKeySet();
+
+    assertThat(sent(new OfSet(keys)).it().contains("host")).isTrue();
   }
 
   /** Reads as a version does that has only Jackson's forms. */

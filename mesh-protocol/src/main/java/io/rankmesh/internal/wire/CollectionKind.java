@@ -83,7 +83,7 @@ enum CollectionKind {
             |ReverseOrder(Deque|SortedSet|SortedMap)View|SequencedMap|\\w+HashMap\\$Values)
           |java\\.util\\.concurrent\\.(Concurrent\\w+|CopyOnWriteArraySet|\\w+Blocking(Queue|Deque)
             |LinkedTransferQueue)
-          |java\\.lang\\.ProcessEnvironment
+          |java\\.lang\\.ProcessEnvironment|java\\.util\\.stream\\.Collectors
           |(kotlin\\.collections|scala\\.collection\\.convert|com\\.google\\.protobuf)\\..*
           |com\\.google\\.common\\.collect\\.\\w*Immutable\\w+
           )(\\$.*)?
@@ -92,7 +92,11 @@ enum CollectionKind {
 
   private static final Pattern VIEW =
       Pattern.compile(
-          "java\\.util\\.Collections\\$(Unmodifiable|Synchronized|Checked|(Sequenced)?SetFromMap).*");
+          """
+          java\\.util\\.(Collections\\$(Unmodifiable|Synchronized|Checked|(Sequenced)?SetFromMap).*
+            |SequencedMap\\$.*KeySet)
+          """,
+          Pattern.COMMENTS);
 
   private static final ClassValue<Family> FAMILIES =
       new ClassValue<>() {
@@ -188,10 +192,11 @@ enum CollectionKind {
         && keys.iterator().getClass().getName().startsWith("java.util.LinkedHashMap")) {
       throw new Unsupported(view, "hides the order of its LinkedHashMap");
     }
-    return view instanceof Collection
-            && (view instanceof Set || behind.hasCharacteristics(Spliterator.DISTINCT))
-        ? SET
-        : PLAIN;
+    // The spliterator that Collections has for one element is distinct, even if a list returns it.
+    boolean wrapsSet =
+        behind.hasCharacteristics(Spliterator.DISTINCT)
+            && !source.startsWith("java.util.Collections$");
+    return view instanceof Set || (view instanceof Collection && wrapsSet) ? SET : PLAIN;
   }
 
   private static CollectionKind ofVarying(Object value) throws Unsupported {

@@ -35,6 +35,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -94,7 +95,15 @@ final class ValueModule extends SimpleModule {
         && !type.getRawClass().getName().startsWith("scala.")
         && (GUESSED.contains(type.getRawClass())
             || isGuessed(type.getKeyType())
-            || isGuessed(type.getContentType()));
+            || isGuessed(type.getContentType())
+            || hasGuessedArgument(type));
+  }
+
+  /** Jackson reads these two types as containers, but does not describe them as such. */
+  private static boolean hasGuessedArgument(JavaType type) {
+    return (type.hasRawClass(Iterable.class) || type.hasRawClass(Map.Entry.class))
+        && (!type.hasGenericTypes()
+            || type.getBindings().getTypeParameters().stream().anyMatch(ValueModule::isGuessed));
   }
 
   /** Replaces the hashed collections that Jackson creates with those that keep their order. */
@@ -269,6 +278,9 @@ final class ValueModule extends SimpleModule {
       }
       if (type.isThrowable()) {
         return "send its text";
+      }
+      if (hasGuessedArgument(type)) {
+        return "declare an exact type or a sealed interface for its content";
       }
       return type.getContentType() != null && isGuessed(type.getContentType())
           ? remedyForVague(type.getContentType())
