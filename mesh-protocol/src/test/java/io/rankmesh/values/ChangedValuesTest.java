@@ -14,6 +14,7 @@ import com.fasterxml.jackson.annotation.*;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.*;
 import com.fasterxml.jackson.databind.annotation.*;
+import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.rankmesh.actor.MeshSerializable;
@@ -22,9 +23,12 @@ import io.rankmesh.values.RandomValues.Discount;
 import io.rankmesh.values.RandomValues.Price;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.*;
 import java.util.*;
 import java.util.concurrent.*;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -175,8 +179,124 @@ class ChangedValuesTest {
 
   record OfIterable(List<Iterable<?>> it) implements MeshSerializable {}
 
+  static class Timeout implements MeshSerializable {
+    long millis;
+
+    Timeout with(long millis) {
+      this.millis = millis;
+      return this;
+    }
+
+    public long getSeconds() {
+      return millis / 1000;
+    }
+
+    public void setSeconds(long seconds) {
+      millis = seconds * 1000;
+    }
+  }
+
+  static class MendedTimeout extends Timeout {
+    @JsonIgnore
+    @Override
+    public long getSeconds() {
+      return super.getSeconds();
+    }
+  }
+
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  static class Titled implements MeshSerializable {
+    String title = "none";
+
+    Titled with(String title) {
+      this.title = title;
+      return this;
+    }
+  }
+
+  @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+  record Sparse(int count, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> words)
+      implements MeshSerializable {}
+
+  record Counted(String word, @JsonIgnore int count) implements MeshSerializable {}
+
+  record Money(@JsonValue BigDecimal amount) implements MeshSerializable {
+    @JsonCreator
+    Money {}
+  }
+
+  @JsonFormat(shape = JsonFormat.Shape.OBJECT)
+  enum Shaped {
+    ONE
+  }
+
+  enum Coded {
+    OLD,
+    NEW;
+
+    @JsonValue
+    int code() {
+      return 1;
+    }
+  }
+
+  record OfEnums(Shaped shaped, Coded coded) implements MeshSerializable {}
+
+  record Login(
+      @JsonProperty(access = JsonProperty.Access.READ_ONLY) String id,
+      @JsonProperty(access = JsonProperty.Access.WRITE_ONLY) String password)
+      implements MeshSerializable {}
+
+  static class Ones extends AbstractList<Integer> implements MeshSerializable {
+    @Override
+    public Integer get(int index) {
+      return 1;
+    }
+
+    @Override
+    public int size() {
+      return 1;
+    }
+  }
+
+  static class WithHeader extends ArrayList<String> implements MeshSerializable {
+    WithHeader() {
+      add("header");
+    }
+  }
+
+  static class Index extends TreeMap<String, String> implements MeshSerializable {
+    Index() {
+      super(Comparator.comparing(String::length));
+    }
+
+    Index(Comparator<String> order) {
+      super(order);
+    }
+  }
+
+  record OfProperties(Properties it) implements MeshSerializable {}
+
+  record OfReference(AtomicReference<String> it) implements MeshSerializable {}
+
+  record OfFloatKeys(Map<Float, Integer> it) implements MeshSerializable {}
+
+  record OfJson(JsonNode it) implements MeshSerializable {}
+
+  record OfFrame(StackTraceElement it) implements MeshSerializable {}
+
+  record OfSocket(InetSocketAddress it) implements MeshSerializable {}
+
+  record Sum(long total, int count) implements MeshSerializable {
+    public long getMean() {
+      return total / count;
+    }
+  }
+
   static Stream<Arguments> refused() {
     SortedSet<String> byLength = new TreeSet<>(Comparator.comparing(String::length));
+    Properties withNumber = new Properties();
+    withNumber.put("a", 1L);
     String subclass = "$Discount would lose its class";
     return Stream.of(
         arguments(new OfPrice().with(new Discount()), "field it: ", subclass),
@@ -219,6 +339,18 @@ class ChangedValuesTest {
         arguments(new ChangedValuesTest().new Inner(), "can't create", "make the class static"),
         arguments(new OfEntry(Map.entry("a", 1L)), "field it ", "declare an exact type"),
         arguments(new OfIterable(List.of(List.of(1L))), "field it ", "declare an exact type"),
+        arguments(new Timeout().with(1500), "the field millis", "give getSeconds() @JsonIgnore"),
+        arguments(new Titled().with(null), "the field title", "remove its @JsonInclude"),
+        arguments(new Counted("a", 1), "parameter count", "such as Integer"),
+        arguments(new Money(BigDecimal.ONE), "its @JsonValue", "DELEGATING"),
+        arguments(new OfEnums(Shaped.ONE, null), "field shaped: ", "@JsonCreator"),
+        arguments(new OfEnums(null, Coded.NEW), "field coded: ", "@JsonCreator"),
+        arguments(new Login("a", "b"), "field password: ", "@JsonIgnore"),
+        arguments(new Ones(), "Ones", "send a copy"),
+        arguments(new WithHeader(), "WithHeader", "send a copy"),
+        arguments(new Index(Comparator.reverseOrder()), "its comparator", "send a copy"),
+        arguments(new OfProperties(withNumber), "field it: ", "not a String"),
+        arguments(new Sum(0, 0), "getMean() threw java.lang.ArithmeticException", "@JsonIgnore"),
         arguments(new Doubling(1), "the field x", "x() returns another value"),
         arguments(new Masking().with("b"), "the field secret", "getSecret() returns"));
   }
@@ -290,6 +422,15 @@ class ChangedValuesTest {
         new WithCache(),
         new Configured(ByLength.byLength("bb", "c"), new Closed(1), 2L, new Price()),
         names,
+        new Timeout().with(2000),
+        new MendedTimeout().with(1500),
+        new Titled(),
+        new Sparse(0, List.of()),
+        new Login("a", null),
+        new Index(),
+        new OfReference(null),
+        new OfJson(null),
+        new Sum(4, 2),
         new OfFloats(null),
         new OfOptional(null, null, Optional.empty()),
         new OfOptional(Optional.empty(), OptionalLong.empty(), null),
@@ -353,6 +494,25 @@ class ChangedValuesTest {
     Set<String> keys = ((SortedMap<String, Integer>) ignoringCase()).sequencedKeySet();
 
     assertThat(sent(new OfSet(keys)).it().contains("host")).isTrue();
+  }
+
+  static Stream<Object> equal() {
+    return Stream.of(
+        new OfFloatKeys(Map.of(7.038531e-26f, 1)),
+        new OfFrame(new Throwable().getStackTrace()[0]),
+        new OfSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 80)),
+        new OfSocket(InetSocketAddress.createUnresolved("localhost", 80)));
+  }
+
+  @ParameterizedTest(name = "VA-2: {0}")
+  @MethodSource("equal")
+  void aValueOfTheJdkArrivesEqual(Object value) {
+    assertThat(sent(value)).isEqualTo(value);
+  }
+
+  @Test
+  void aDecimalInAJsonTreeKeepsItsScale() {
+    assertThat(sent(new OfJson(new DecimalNode(new BigDecimal("1.50")))).it()).hasToString("1.50");
   }
 
   /** Reads as a version does that has only Jackson's forms. */

@@ -3,6 +3,7 @@ package io.rankmesh.internal.wire;
 import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializerProvider;
@@ -111,7 +112,10 @@ final class CheckingProvider extends DefaultSerializerProvider {
   public JsonSerializer<Object> findNullValueSerializer(@Nullable BeanProperty property)
       throws JsonMappingException {
     return Slot.find(property)
-            .filter(slot -> slot.isField() && JdkValues.writesEmptyAsNull(slot.declared()))
+            .filter(slot ->
+                slot.isField()
+                    && (JdkValues.writesEmptyAsNull(slot.declared())
+                        || slot.declared().hasRawClass(JsonNode.class)))
             .isPresent()
         ? new TaggedNull()
         : super.findNullValueSerializer(property);

@@ -52,7 +52,11 @@ final class CollectionForms {
 
   /** Returns the serializer for the collections or maps in a slot. */
   static JsonSerializer<Object> writer(
-      Use use, Optional<JsonDeserializer<Object>> reader, JsonSerializer<Object> elements) {
+      Use use,
+      Optional<JsonDeserializer<Object>> reader,
+      JsonSerializer<Object> elements,
+      UserClasses users)
+      throws JsonMappingException {
     Class<?> declared = use.slot().declared().getRawClass();
     JsonDeserializer<?> jacksons =
         reader.orElse(null) instanceof Reader kinds ? kinds.getDelegatee() : reader.orElse(null);
@@ -77,7 +81,9 @@ final class CollectionForms {
               .formatted(declared.getName(), lost.get()));
     }
     return new Guard(
-        elements,
+        creator != null && use.actual() == declared
+            ? users.withElements(use, elements, reader.orElseThrow(), creator)
+            : elements,
         (value, out, _) -> {
           if (value.getClass() != declared && !declared.isInterface()) {
             throw Guard.refusal(out, ValueRules.lostClass(value.getClass(), declared));

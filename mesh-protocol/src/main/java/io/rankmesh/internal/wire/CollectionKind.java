@@ -132,7 +132,7 @@ enum CollectionKind {
     return Set.class.isAssignableFrom(type) ? Family.SET : Family.PLAIN;
   }
 
-  private static boolean addsNothing(Class<?> type) {
+  static boolean addsNothing(Class<?> type) {
     return Stream.concat(
             Arrays.stream(type.getDeclaredFields()), Arrays.stream(type.getDeclaredMethods()))
         .allMatch(member -> member.isSynthetic() || Modifier.isStatic(member.getModifiers()));
@@ -213,6 +213,10 @@ enum CollectionKind {
         yield PLAIN;
       }
       case Properties properties -> {
+        if (!Stream.concat(properties.keySet().stream(), properties.values().stream())
+            .allMatch(String.class::isInstance)) {
+          throw new Unsupported(value, "has a key or value that is not a String");
+        }
         if (!properties.keySet().containsAll(properties.stringPropertyNames())) {
           throw new Unsupported(value, "would lose its defaults");
         }

@@ -95,6 +95,7 @@ final class JdkValues {
           MonthDay.class,
           URI.class,
           Currency.class,
+          StackTraceElement.class,
           StringBuilder.class,
           StringBuffer.class,
           AtomicBoolean.class,
@@ -256,8 +257,8 @@ final class JdkValues {
     JsonSerializer<Object> writer = use.writer();
     return new Guard(
         writer,
-        (value, out, provider) -> {
-          if (!isSame(value, receiver.copy(value, writer, reader, provider))) {
+        (value, out, _) -> {
+          if (!isSame(value, receiver.copy(value, writer, reader))) {
             throw Guard.refusal(
                 out,
                 "this %s would not arrive as it is; %s"

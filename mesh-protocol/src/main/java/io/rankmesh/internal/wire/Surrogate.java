@@ -5,13 +5,13 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Map;
@@ -26,9 +26,14 @@ interface Surrogate {
   /** The surrogate for each declared type. */
   Map<Class<?>, Class<? extends Surrogate>> TYPES =
       Map.of(
-          ByteBuffer.class, OfBuffer.class,
-          Pattern.class, OfPattern.class,
-          InetAddress.class, OfAddress.class);
+          ByteBuffer.class,
+          OfBuffer.class,
+          Pattern.class,
+          OfPattern.class,
+          InetAddress.class,
+          OfAddress.class,
+          InetSocketAddress.class,
+          OfSocketAddress.class);
 
   Object original() throws IOException;
 
@@ -59,6 +64,14 @@ interface Surrogate {
     }
   }
 
+  /** A resolved address with a port, which Jackson would send as text, and not resolve again. */
+  record OfSocketAddress(InetAddress address, int port) implements Surrogate {
+    @Override
+    public Object original() {
+      return new InetSocketAddress(address, port);
+    }
+  }
+
   /** Returns the surrogate of a value, or empty if Jackson's form keeps it as it is. */
   private static Optional<Surrogate> of(Object value, JsonGenerator out) throws IOException {
     return switch (value) {
@@ -77,7 +90,8 @@ interface Surrogate {
       // Unlike getHostName, toString does not look up a missing name.
       case InetAddress address when !address.toString().startsWith("/") ->
           Optional.of(new OfAddress(address.getHostName(), address.getAddress()));
-
+      case InetSocketAddress socket when !socket.isUnresolved() ->
+          Optional.of(new OfSocketAddress(socket.getAddress(), socket.getPort()));
       default -> Optional.empty();
     };
   }
@@ -98,27 +112,22 @@ interface Surrogate {
         : Optional.of(new OfPattern(text, pattern.flags()));
   }
 
-  /** Returns the serializer for a slot whose declared type has a surrogate. */
-  static Optional<JsonSerializer<Object>> writer(ValueRules.Use use) throws JsonMappingException {
-    if (!TYPES.containsKey(use.slot().declared().getRawClass())) {
-      return Optional.empty();
-    }
-    JsonSerializer<Object> jacksons = use.writer();
-    return Optional.of(
-        new JsonSerializer<>() {
-          @Override
-          public void serialize(Object value, JsonGenerator out, SerializerProvider provider)
-              throws IOException {
-            Optional<Surrogate> surrogate = of(value, out);
-            if (surrogate.isEmpty()) {
-              jacksons.serialize(value, out, provider);
-              return;
-            }
-            out.writeStartArray();
-            provider.defaultSerializeValue(surrogate.get(), out);
-            out.writeEndArray();
-          }
-        });
+  /** Returns a serializer that writes a surrogate where one is needed, and else uses Jackson's. */
+  static JsonSerializer<Object> writer(JsonSerializer<Object> jacksons) {
+    return new JsonSerializer<>() {
+      @Override
+      public void serialize(Object value, JsonGenerator out, SerializerProvider provider)
+          throws IOException {
+        Optional<Surrogate> surrogate = of(value, out);
+        if (surrogate.isEmpty()) {
+          jacksons.serialize(value, out, provider);
+          return;
+        }
+        out.writeStartArray();
+        provider.defaultSerializeValue(surrogate.get(), out);
+        out.writeEndArray();
+      }
+    };
   }
 
   /** Reads a surrogate, or else Jackson's form. */

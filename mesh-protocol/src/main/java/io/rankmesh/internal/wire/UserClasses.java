@@ -2,11 +2,13 @@ package io.rankmesh.internal.wire;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.BeanDeserializer;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
@@ -26,10 +28,17 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -124,7 +133,7 @@ final class UserClasses {
         || creator.canCreateFromBoolean()
         || creator.canCreateFromBigInteger()
         || creator.canCreateFromBigDecimal()
-        || (!value.getType().isFinal() && !value.getType().isCollectionLikeType())) {
+        || mayHaveFields(value.getType())) {
       return use.lookup()
           .find(
               Optional.of(value.getType())
@@ -134,6 +143,90 @@ final class UserClasses {
     return Guard.refusing(
         "the receiver can't create a %s from its @JsonValue; give it a @JsonCreator(mode = DELEGATING) for that value"
             .formatted(use.actual().getName()));
+  }
+
+  /** Returns whether a value may be written with names, which a constructor can take one by one. */
+  private static boolean mayHaveFields(JavaType type) {
+    return type.isMapLikeType()
+        || type.isJavaLangObject()
+        || (!type.isFinal()
+            && !type.isCollectionLikeType()
+            && !JdkValues.isJdk(type.getRawClass()));
+  }
+
+  /** Returns the serializer of an enum that is not written by name. Tries each constant once. */
+  JsonSerializer<Object> withConstants(Use use, JsonDeserializer<Object> reader)
+      throws JsonMappingException {
+    JsonSerializer<Object> writer = use.writer();
+    Set<Object> arriving = ConcurrentHashMap.newKeySet();
+    return new Guard(
+        writer,
+        (value, out, _) -> {
+          if (arriving.contains(value)) {
+            return;
+          }
+          if (receiver.copy(value, writer, reader).filter(value::equals).isEmpty()) {
+            throw Guard.refusal(
+                out,
+                "the receiver would not find the constant %s of %s; remove its @JsonFormat or @JsonValue, or write each constant differently and read it with a @JsonCreator"
+                    .formatted(value, use.actual().getName()));
+          }
+          arriving.add(value);
+        });
+  }
+
+  /** Returns the serializer of a collection that the receiver creates and then adds elements to. */
+  JsonSerializer<Object> withElements(
+      Use use,
+      JsonSerializer<Object> writer,
+      JsonDeserializer<Object> reader,
+      ValueInstantiator creator)
+      throws JsonMappingException {
+    Object fresh = receiver.create(creator);
+    boolean needsTrial =
+        size(fresh) > 0
+            || !hierarchy(fresh.getClass())
+                .filter(each -> !JdkValues.isJdk(each))
+                .allMatch(CollectionKind::addsNothing);
+    String type = use.actual().getName();
+    String remedy =
+        fresh instanceof Map
+            ? "send a copy in a field of the type Map"
+            : "send a copy in a field of the type List or Set";
+    return new Guard(
+        writer,
+        (value, out, _) -> {
+          if (!comparatorClass(value).equals(comparatorClass(fresh))) {
+            throw Guard.refusal(out, "a %s would lose its comparator; %s".formatted(type, remedy));
+          }
+          if (needsTrial
+              && !ValueReceiver.isTrial(out)
+              && receiver
+                  .copy(value, writer, reader)
+                  .filter(copy -> size(copy) == size(value))
+                  .isEmpty()) {
+            throw Guard.refusal(
+                out,
+                "the receiver can't create an empty %s and add the elements to it; %s"
+                    .formatted(type, remedy));
+          }
+        });
+  }
+
+  private static int size(Object container) {
+    return container instanceof Map<?, ?> map ? map.size() : ((Collection<?>) container).size();
+  }
+
+  /** A constructor may create a new comparator each time, which equals no other. */
+  private static Optional<Class<?>> comparatorClass(Object container) {
+    Comparator<?> order =
+        switch (container) {
+          case SortedMap<?, ?> map -> map.comparator();
+          case SortedSet<?> set -> set.comparator();
+          case PriorityQueue<?> queue -> queue.comparator();
+          default -> null;
+        };
+    return Optional.ofNullable(order).map(Object::getClass);
   }
 
   /** Returns the serializer of a class that is written field by field. */
@@ -162,17 +255,67 @@ final class UserClasses {
       return Guard.refusing(lost.get());
     }
     List<Derived> derived = derivedFields(bean);
-    boolean lacksArgument = lacksArgument(bean, reader);
-    if (derived.isEmpty() && !lacksArgument) {
+    List<String> remedies = remediesForDoubts(bean, reader);
+    if (derived.isEmpty() && remedies.isEmpty()) {
       return writer;
     }
+    List<Field> compared = remedies.isEmpty() ? List.of() : sentFields(bean, writer);
+    Trial trial = new Trial(writer, reader, derived, compared, remedies);
     return new Guard(
         writer,
-        (value, out, provider) -> {
+        (value, out, _) -> {
           if (!ValueReceiver.isTrial(out)) {
-            new Trial(writer, reader, derived, lacksArgument).check(value, out, provider);
+            trial.check(value, out);
           }
         });
+  }
+
+  /** Returns a remedy for each trait of a class that may keep some of its objects from arriving. */
+  private List<String> remediesForDoubts(BeanDescription bean, BeanDeserializer reader) {
+    List<String> remedies = new ArrayList<>();
+    if (lacksArgument(bean, reader)) {
+      remedies.add("name the parameters of its constructor after its fields, or make it a record");
+    }
+    for (SettableBeanProperty parameter : receiver.parameters(reader.getValueInstantiator())) {
+      if (parameter.isIgnorable() && parameter.getType().isPrimitive()) {
+        remedies.add(
+            "give the ignored parameter %s a type that can be null, such as Integer"
+                .formatted(parameter.getName()));
+      }
+    }
+    for (BeanPropertyDefinition property : bean.findProperties()) {
+      // Such a setter may overwrite a field that has already been read.
+      if (property.hasGetter()
+          && property.hasSetter()
+          && !property.hasField()
+          && reader.findProperty(property.getFullName()) != null) {
+        remedies.add("give %s() @JsonIgnore".formatted(property.getGetter().getName()));
+      }
+    }
+    // A field that is left out keeps its initial value. Records leave nothing out.
+    if (!bean.getBeanClass().isRecord()
+        && (bean.getClassAnnotations().has(JsonInclude.class)
+            || bean.findProperties().stream()
+                .filter(BeanPropertyDefinition::couldSerialize)
+                .anyMatch(
+                    property -> !property.findInclusion().equals(JsonInclude.Value.empty())))) {
+      remedies.add("remove its @JsonInclude");
+    }
+    return remedies;
+  }
+
+  /** Returns the fields that are written, unless the application has configured how. */
+  private static List<Field> sentFields(BeanDescription bean, JsonSerializer<Object> writer) {
+    Set<String> names = new HashSet<>();
+    writer
+        .properties()
+        .forEachRemaining(
+            property -> Slot.find(property).ifPresent(_ -> names.add(property.getName())));
+    return bean.findProperties().stream()
+        .filter(property -> property.hasField() && names.contains(property.getName()))
+        .map(property -> property.getField().getAnnotated())
+        .filter(Field::trySetAccessible)
+        .toList();
   }
 
   private static boolean hasFields(Class<?> type) {
@@ -277,20 +420,23 @@ final class UserClasses {
     private final JsonSerializer<Object> writer;
     private final BeanDeserializer reader;
     private final List<Derived> derived;
-    private final boolean lacksArgument;
+    private final List<Field> compared;
+    private final List<String> remedies;
 
     Trial(
         JsonSerializer<Object> writer,
         BeanDeserializer reader,
         List<Derived> derived,
-        boolean lacksArgument) {
+        List<Field> compared,
+        List<String> remedies) {
       this.writer = writer;
       this.reader = reader;
       this.derived = derived;
-      this.lacksArgument = lacksArgument;
+      this.compared = compared;
+      this.remedies = remedies;
     }
 
-    void check(Object value, JsonGenerator out, SerializerProvider provider) throws IOException {
+    void check(Object value, JsonGenerator out) throws IOException {
       try {
         List<Derived> differing = new ArrayList<>();
         for (Derived each : derived) {
@@ -298,16 +444,15 @@ final class UserClasses {
             differing.add(each);
           }
         }
-        if (differing.isEmpty() && !lacksArgument) {
+        if (differing.isEmpty() && remedies.isEmpty()) {
           return;
         }
         String type = value.getClass().getName();
-        Optional<Object> copy = receiver.copy(value, writer, reader, provider);
+        String remedy = remedies.isEmpty() ? CONSTRUCTOR_REMEDY : String.join(", and ", remedies);
+        Optional<Object> copy = receiver.copy(value, writer, reader);
         if (copy.isEmpty()) {
           throw Guard.refusal(
-              out,
-              "the receiver can't create a %s from its fields; name the parameters of its constructor after them, or make it a record"
-                  .formatted(type));
+              out, "the receiver can't create a %s from its fields; %s".formatted(type, remedy));
         }
         for (Derived each : differing) {
           Object held = each.field().get(value);
@@ -318,6 +463,14 @@ final class UserClasses {
                 out,
                 "the field %s of %s would change, because %s() returns another value; give that method another name"
                     .formatted(each.field().getName(), type, each.getter().getName()));
+          }
+        }
+        for (Field field : compared) {
+          if (differing.stream().noneMatch(each -> each.field().equals(field))
+              && !receiver.areAlike(field.get(value), field.get(copy.get()))) {
+            throw Guard.refusal(
+                out,
+                "the field %s of %s would change; %s".formatted(field.getName(), type, remedy));
           }
         }
       } catch (ReflectiveOperationException e) {

@@ -2,6 +2,7 @@ package io.rankmesh.internal.wire;
 
 import akka.util.ByteString;
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.BeanDescription;
@@ -9,17 +10,25 @@ import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.deser.BeanDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.Deserializers;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
+import com.fasterxml.jackson.databind.deser.std.AtomicReferenceDeserializer;
+import com.fasterxml.jackson.databind.deser.std.JsonNodeDeserializer;
+import com.fasterxml.jackson.databind.deser.std.StackTraceElementDeserializer;
 import com.fasterxml.jackson.databind.deser.std.StdKeyDeserializer;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
+import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
@@ -38,6 +47,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the mesh adds to Jackson for user values. It packs primitive arrays, keeps the order of
@@ -71,6 +82,8 @@ final class ValueModule extends SimpleModule {
     for (PackedArray array : PackedArray.values()) {
       array.addTo(this, array.type());
     }
+    addKeyDeserializer(Float.class, new FloatKeys());
+    addDeserializer(StackTraceElement.class, new Frames());
   }
 
   @Override
@@ -80,6 +93,9 @@ final class ValueModule extends SimpleModule {
     ValueReceiver receiver = new ValueReceiver(mapper);
     context.addBeanSerializerModifier(new FieldCheck(receiver));
     context.addBeanDeserializerModifier(new Readers());
+    context.addDeserializers(new NullReaders());
+    context.insertAnnotationIntrospector(new WholeValues());
+    mapper.configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
     context.addValueInstantiators(ValueModule::keepingOrder);
     mapper.setSerializerProvider(
         new CheckingProvider(new ValueRules(receiver), types, mapper.getSerializerProvider()));
@@ -127,6 +143,58 @@ final class ValueModule extends SimpleModule {
         return this;
       }
     };
+  }
+
+  /** Jackson reads a double first, and so rounds twice. */
+  private static final class FloatKeys extends KeyDeserializer {
+    @Override
+    public Object deserializeKey(String key, DeserializationContext context) {
+      return Float.valueOf(key);
+    }
+  }
+
+  /** Jackson writes the module and the class loader of a frame, but would drop them here. */
+  private static final class Frames extends StackTraceElementDeserializer {
+    private static final long serialVersionUID = 1L;
+
+    Frames() {
+      super(/* ad= */ null);
+    }
+
+    @Override
+    protected StackTraceElement constructValue(DeserializationContext context, Adapter frame) {
+      return new StackTraceElement(
+          frame.classLoaderName,
+          frame.moduleName,
+          frame.moduleVersion,
+          frame.className,
+          frame.methodName,
+          frame.fileName,
+          frame.lineNumber);
+    }
+  }
+
+  /** Jackson does not pass its own deserializers of these types to the {@link Readers}. */
+  private static final class NullReaders extends Deserializers.Base {
+    @Override
+    public @Nullable JsonDeserializer<?> findReferenceDeserializer(
+        ReferenceType type,
+        DeserializationConfig config,
+        BeanDescription bean,
+        TypeDeserializer ids,
+        JsonDeserializer<?> content) {
+      return type.hasRawClass(AtomicReference.class)
+          ? new AtomicReferenceDeserializer(type, null, ids, content)
+          : null;
+    }
+
+    @Override
+    public @Nullable JsonDeserializer<?> findTreeNodeDeserializer(
+        Class<? extends JsonNode> type, DeserializationConfig config, BeanDescription bean) {
+      return type == JsonNode.class
+          ? new TaggedNull.Reader(JsonNodeDeserializer.getDeserializer(type))
+          : null;
+    }
   }
 
   /** Adds the mesh's forms to Jackson's own deserializers, and leaves the application's alone. */
@@ -232,9 +300,21 @@ final class ValueModule extends SimpleModule {
         if (hasUnreadableKeys(field.getType()) && (reader == null || !readsKeys(reader))) {
           throw refusal(bean, field, "whose keys can't be read from text; " + KEY_REMEDY);
         }
+        if (WholeValues.hasAccess(field.getMember(), JsonProperty.Access.WRITE_ONLY)
+            && !field.hasSerializer()) {
+          field.assignSerializer(
+              Guard.refusing(
+                  "it is WRITE_ONLY, and would be lost; remove that access to send it, or replace it with @JsonIgnore"));
+        }
         declaredType(field, ofBean)
             .ifPresent(type -> field.setInternalSetting(Slot.class, Slot.ofField(type)));
       }
+      fields.replaceAll(field ->
+          field.getClass() == BeanPropertyWriter.class
+                  && field.getMember() instanceof AnnotatedMethod
+                  && Slot.find(field).isEmpty()
+              ? new GetterWriter(field, field.getFullName())
+              : field);
       return fields;
     }
 

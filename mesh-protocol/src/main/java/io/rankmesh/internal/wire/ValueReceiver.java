@@ -15,6 +15,8 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.BasicDeserializerFactory;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.DeserializerFactory;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import com.fasterxml.jackson.databind.jsontype.TypeIdResolver;
@@ -24,6 +26,7 @@ import com.fasterxml.jackson.databind.util.TokenBuffer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +85,22 @@ final class ValueReceiver {
     }
   }
 
+  /** Returns all parameters of a constructor. Its deserializer hides the ignored ones. */
+  List<SettableBeanProperty> parameters(ValueInstantiator creator) {
+    return creator.canCreateFromObjectWith()
+        ? List.of(creator.getFromObjectArguments(mapper.getDeserializationConfig()))
+        : List.of();
+  }
+
+  /** Returns an object as the receiver creates it, before it is filled. */
+  Object create(ValueInstantiator creator) throws JsonMappingException {
+    try {
+      return creator.createUsingDefault(context());
+    } catch (IOException e) {
+      throw JsonMappingException.fromUnexpectedIOE(e);
+    }
+  }
+
   /** Returns how the values of a slot name their class, or empty if they don't. */
   Optional<TypeIds> typeIds(Slot slot, BeanProperty property) throws JsonMappingException {
     SerializationConfig writing = mapper.getSerializationConfig();
@@ -132,14 +151,12 @@ final class ValueReceiver {
 
   /** Returns a value as it would arrive, or empty if it could not be read. */
   Optional<Object> copy(
-      Object value,
-      JsonSerializer<Object> writer,
-      JsonDeserializer<Object> reader,
-      SerializerProvider provider)
+      Object value, JsonSerializer<Object> writer, JsonDeserializer<Object> reader)
       throws IOException {
     Trial bytes = new Trial();
     try (JsonGenerator out = mapper.createGenerator(bytes)) {
-      writer.serialize(value, out, provider);
+      // The provider of the message would take objects with ids for written.
+      writer.serialize(value, out, mapper.getSerializerProviderInstance());
     }
     try (JsonParser in = mapper.createParser(bytes.toByteArray())) {
       in.nextToken();

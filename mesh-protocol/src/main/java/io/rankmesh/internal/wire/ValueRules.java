@@ -19,9 +19,11 @@ import com.fasterxml.jackson.databind.deser.std.StdDelegatingDeserializer;
 import com.fasterxml.jackson.databind.jsontype.impl.ClassNameIdResolver;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import com.fasterxml.jackson.databind.ser.std.EnumSerializer;
 import com.fasterxml.jackson.databind.ser.std.JsonValueSerializer;
 import com.fasterxml.jackson.databind.ser.std.StdDelegatingSerializer;
 import java.lang.reflect.Modifier;
+import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.Map;
@@ -115,9 +117,10 @@ final class ValueRules {
     if (reader.filter(ValueRules::isConfigured).isPresent() || hasConfiguredWriter(use)) {
       return use.writer();
     }
-    Optional<JsonSerializer<Object>> surrogate = Surrogate.writer(use);
-    if (surrogate.isPresent()) {
-      return surrogate.get();
+    if (Surrogate.TYPES.containsKey(declared.getRawClass())) {
+      // Some versions of Jackson resolve an unresolved socket address.
+      return Surrogate.writer(
+          actual == InetSocketAddress.class ? jdk.writer(use, reader) : use.writer());
     }
     if (actual.isArray() && declared.isArrayType()) {
       return jdk.container(use);
@@ -125,7 +128,7 @@ final class ValueRules {
     if (isCollection(actual)
         && (isCollection(declared.getRawClass()) || declared.hasRawClass(Iterable.class))
         && !(rawWriter(use).orElse(null) instanceof JsonValueSerializer)) {
-      return CollectionForms.writer(use, reader, jdk.container(use));
+      return CollectionForms.writer(use, reader, jdk.container(use), users);
     }
     if (JdkValues.isJdk(actual) && !actual.isEnum()) {
       return jdk.writer(use, reader);
@@ -159,7 +162,8 @@ final class ValueRules {
       return hasFactory ? use.writer() : Guard.refusing(lostClass(actual, arrives));
     }
     if (actual.isEnum()) {
-      return use.writer();
+      boolean isByName = (JsonSerializer<?>) raw.orElse(null) instanceof EnumSerializer;
+      return isByName || found.isEmpty() ? use.writer() : users.withConstants(use, found.get());
     }
     if (found.isEmpty()) {
       return users.unreadable(use);
