@@ -8,6 +8,8 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.FailureCause;
@@ -67,12 +69,16 @@ class WaitingMessagesTest {
 
   record Unwritable() implements Command {}
 
+  /** Its constructor refuses the value of its field, which no sender can know. */
   static final class Unreadable implements Command, MeshSerializable {
-    public final int sum;
+    public final int number;
 
-    Unreadable(int left, Runnable right) {
-      right.run();
-      sum = left;
+    @JsonCreator
+    Unreadable(@JsonProperty("number") int number) {
+      if (number < 0) {
+        throw new IllegalArgumentException("negative");
+      }
+      this.number = -number;
     }
   }
 
@@ -280,7 +286,7 @@ class WaitingMessagesTest {
 
     assertThatThrownBy(() -> service.cast(new Unwritable()))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThat(failureOf(service.ask(String.class, to -> new Unreadable(1, () -> {}))))
+    assertThat(failureOf(service.ask(String.class, to -> new Unreadable(1))))
         .isInstanceOf(FailureCause.CannotDeserialize.class);
   }
 
