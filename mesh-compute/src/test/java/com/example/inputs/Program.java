@@ -89,6 +89,11 @@ public final class Program {
     final int value = rate;
   }
 
+  static final class Singleton {
+    static final Singleton INSTANCE = new Singleton();
+    final long created = System.nanoTime();
+  }
+
   static final class Uses {
     int uses;
   }
@@ -223,6 +228,7 @@ public final class Program {
   }
 
   public static TaskFunction<Integer, Integer> keepingOwnState() {
+    Singleton.INSTANCE.hashCode();
     return (rank, item) -> {
       calls++;
       TASKS.incrementAndGet();
@@ -232,6 +238,7 @@ public final class Program {
       }
       COUNTS.values().forEach(count -> count.addAndGet(item));
       RANDOM.nextBytes(BUFFER);
+      Singleton.INSTANCE.hashCode();
       LOG.debug("{} ms for {}", now() - STARTED, VARIABLES.size());
       LOG.debug("run " + ID + " found {}", "a".matches(ANY));
       Arrays.fill(SCRATCH, RANDOM.nextInt());

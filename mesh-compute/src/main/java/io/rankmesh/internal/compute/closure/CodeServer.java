@@ -82,7 +82,8 @@ public final class CodeServer implements Extension {
    * until {@link Fetched} arrives.
    *
    * @param source the {@link Closure#source} of the function
-   * @param name the name of a class, or the id of a {@link StateKey}
+   * @param name the name of a class, the id of a {@link StateKey}, or a {@link
+   *     StaticValues.Entry#key}
    */
   @JsonTypeName("closure.fetch")
   record Fetch(Kind kind, String source, String name, ActorRef<Fetched> replyTo)
@@ -94,9 +95,8 @@ public final class CodeServer implements Extension {
       DIGESTS,
       /** The {@link Fingerprint} of a class, with a digest for each library class that it uses. */
       ALL_DIGESTS,
-      INITIALIZER,
-      /** The value of a static field, by its {@link StaticValues.Entry#key}. */
-      STATIC_VALUE
+      /** What initializes a RankLocal or a static field. The keys of the two never collide. */
+      INITIALIZER
     }
   }
 
@@ -432,8 +432,8 @@ public final class CodeServer implements Extension {
       case INITIALIZER ->
           Optional.ofNullable(initializers.get(fetch.name()))
               .map(Initializer::bytes)
+              .or(() -> statics.serialize(fetch.name()))
               .flatMap(this::offer);
-      case STATIC_VALUE -> statics.serialize(fetch.name()).flatMap(this::offer);
     };
   }
 

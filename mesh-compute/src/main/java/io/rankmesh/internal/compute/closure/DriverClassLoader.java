@@ -152,24 +152,20 @@ final class DriverClassLoader extends ClassLoader {
    * of the driver interrupts the thread.
    */
   byte[] initializer(String id) throws InterruptedException, ExecutionException {
-    return await(fetch(Fetch.Kind.INITIALIZER, id));
+    CompletableFuture<byte[]> reply = fetch(Fetch.Kind.INITIALIZER, id);
+    try {
+      return reply.get();
+    } finally {
+      reply.cancel(false);
+    }
   }
 
   /** Fetches the value of a static field, as {@link #initializer} does. */
   byte[] staticValue(String key) throws InterruptedException {
     try {
-      return await(fetch(Fetch.Kind.STATIC_VALUE, key));
+      return initializer(key);
     } catch (ExecutionException e) {
       throw new IllegalStateException("cannot fetch the static field " + key, e.getCause());
-    }
-  }
-
-  private static byte[] await(CompletableFuture<byte[]> reply)
-      throws InterruptedException, ExecutionException {
-    try {
-      return reply.get();
-    } finally {
-      reply.cancel(false);
     }
   }
 

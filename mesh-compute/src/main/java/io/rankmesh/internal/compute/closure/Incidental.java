@@ -31,7 +31,8 @@ final class Incidental {
   private Incidental() {}
 
   /**
-   * Returns whether the initial value of a field describes its JVM.
+   * Returns whether the initial value of a field describes its JVM, as does a singleton that notes
+   * when it was created.
    *
    * @param source the code that computes that value
    */
@@ -43,6 +44,7 @@ final class Incidental {
         type.isArray() || type == String.class || type == Pattern.class || type == List.class;
     return (DataDigest.isPlain(type) && calls(source.calls(), ASKS_MACHINE))
         || (Map.class.isAssignableFrom(type) && calls(source.calls(), ASKS_ALL_VARIABLES))
+        || (type.getClassLoader() != null && !type.isRecord() && calls(source.calls(), ASKS_CLOCK))
         || (hasOrder && calls(source.calls(), SHUFFLES));
   }
 
