@@ -17,6 +17,14 @@ sealed interface Fact {
     }
   }
 
+  /** One of its lambdas is the function of a job, of a map or of a RankLocal. */
+  record Function(Call lambda) implements Fact {}
+
+  /** Returns whether a type is one of the interfaces of such functions. */
+  static boolean isOfFunction(String type) {
+    return type.startsWith("io.rankmesh.compute.");
+  }
+
   /** It has an instance of this class. */
   record Instance(String type) implements Fact {}
 
@@ -61,6 +69,10 @@ sealed interface Fact {
   enum Use implements Place {
     /** The object is modified. */
     CHANGE,
+    /** It is modified with a new value, and not as a counter or a cache is. */
+    SET,
+    /** Its contents may influence something other than itself. */
+    OBSERVE,
     /** The object is the name of an environment variable, or the map of all of them. */
     VARIABLE,
     /** The same for system properties. */

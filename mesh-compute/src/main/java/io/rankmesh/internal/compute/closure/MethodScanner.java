@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 
 /**
@@ -53,6 +54,13 @@ final class MethodScanner {
           "(put|add|remove|retain|replace|compute|merge|clear|set|lazySet|offer|poll|push|pop|take"
               + "|drain|sort|getAnd|compareAnd|increment|decrement|update|accumulate).*");
 
+  /** Those of them that count, cache or evict. */
+  private static final Pattern UPDATES =
+      Pattern.compile(
+          "(merge|compute|putIfAbsent|addAndGet|getAnd(Add|Inc|Dec|Acc)|increment|decrement"
+              + "|accumulate|clear|remove|retain|poll|pop|take|drain).*");
+
+  private static final String ELEMENT = "[]";
   private static final Pattern MODIFIES_ARGUMENT =
       Pattern.compile("java.util.(Arrays|Collections).(fill|setAll|sort|shuffle|addAll|swap)");
   private static final Pattern READS_PROPERTY =
@@ -64,6 +72,7 @@ final class MethodScanner {
   private static final Set<String> RETURNS_PART =
       Set.of(
           "get",
+          "computeIfAbsent",
           "getOrDefault",
           "getProperty",
           "getFirst",
@@ -78,18 +87,23 @@ final class MethodScanner {
   private static final Set<Place> UNKNOWN = Set.of();
 
   private final String method;
+  private final BiPredicate<String, String> isOwn;
   private final boolean isInitializer;
+  private final boolean isAccessor;
   private final List<Fact> facts = new ArrayList<>();
   private final List<Set<Place>> stack = new ArrayList<>();
   private final Map<Integer, Set<Place>> locals = new HashMap<>();
   private final Map<Label, List<Set<Place>>> stackAt = new HashMap<>();
+  private Statement current = new Statement();
   private int statement; // the index of the current statement's first fact
   private Optional<Object> literal = Optional.empty(); // what the last instruction has pushed
   private boolean isAfterJump;
 
-  private MethodScanner(String owner, MethodModel model) {
+  private MethodScanner(String owner, MethodModel model, BiPredicate<String, String> isOwn) {
     boolean isStatic = model.flags().has(AccessFlag.STATIC);
     this.method = key(owner, signature(model), isStatic);
+    this.isOwn = isOwn;
+    this.isAccessor = isStatic && model.methodTypeSymbol().parameterCount() == 0;
     this.isInitializer = model.methodName().equalsString("<clinit>");
     int slot = 0;
     List<Integer> sizes = sizes(model.methodTypeSymbol(), !isStatic);
@@ -99,8 +113,11 @@ final class MethodScanner {
     }
   }
 
-  static List<Fact> scan(String owner, MethodModel model) {
-    MethodScanner scanner = new MethodScanner(owner, model);
+  /**
+   * @param isOwn whether the method with an owner and a signature is scanned too
+   */
+  static List<Fact> scan(String owner, MethodModel model, BiPredicate<String, String> isOwn) {
+    MethodScanner scanner = new MethodScanner(owner, model, isOwn);
     model.code().ifPresent(code -> code.forEach(scanner::accept));
     return List.copyOf(scanner.facts);
   }
@@ -113,6 +130,10 @@ final class MethodScanner {
     return type.asInternalName().replace('/', '.');
   }
 
+  private static String nameOf(ClassDesc type) {
+    return type.packageName() + (type.packageName().isEmpty() ? "" : ".") + type.displayName();
+  }
+
   /** Instance methods with one signature share their parameters, as one may override another. */
   private static String key(String owner, String signature, boolean isStatic) {
     return isStatic ? owner + "." + signature : signature;
@@ -123,6 +144,10 @@ final class MethodScanner {
       join(stackAt.getOrDefault(target.label(), List.of()));
     } else if (element instanceof Instruction instruction) {
       execute(instruction);
+      if (stack.isEmpty()) {
+        facts.addAll(current.end(hasResult(instruction)));
+        current = new Statement();
+      }
       isAfterJump = instruction.opcode() == Opcode.GOTO;
       literal =
           instruction instanceof ConstantInstruction constant
@@ -137,6 +162,13 @@ final class MethodScanner {
         statement = facts.size();
       }
     }
+  }
+
+  private static boolean hasResult(Instruction last) {
+    return switch (last) {
+      case FieldInstruction _, ArrayStoreInstruction _, InvokeInstruction _ -> false;
+      default -> last.opcode() != Opcode.POP && last.opcode() != Opcode.POP2;
+    };
   }
 
   private void join(List<Set<Place>> other) {
@@ -158,7 +190,8 @@ final class MethodScanner {
       case InvokeDynamicInstruction call -> link(call);
       case LoadInstruction load ->
           push(load.typeKind().slotSize(), locals.getOrDefault(load.slot(), UNKNOWN));
-      case StoreInstruction store -> locals.put(store.slot(), pop(store.typeKind().slotSize()));
+      case StoreInstruction store ->
+          locals.put(store.slot(), handOn(pop(store.typeKind().slotSize())));
       case ConstantInstruction constant ->
           push(
               constant.typeKind().slotSize(),
@@ -166,7 +199,8 @@ final class MethodScanner {
                   ? Set.of(new Fact.Text(text))
                   : UNKNOWN);
       case ArrayLoadInstruction load -> push(load.typeKind().slotSize(), pop(2));
-      case ArrayStoreInstruction store -> flow(pop(2 + store.typeKind().slotSize()), Use.CHANGE);
+      case ArrayStoreInstruction store ->
+          change(pop(2 + store.typeKind().slotSize()), current.updates(ELEMENT));
       case NewObjectInstruction created -> {
         facts.add(new Fact.Instance(nameOf(created.className())));
         push(1, UNKNOWN);
@@ -174,8 +208,10 @@ final class MethodScanner {
       case NewMultiArrayInstruction array -> replace(array.dimensions(), 1);
       case ConvertInstruction cast -> replace(cast.fromType().slotSize(), cast.toType().slotSize());
       case OperatorInstruction operator -> operate(operator);
-      case ReturnInstruction exit ->
-          flow(pop(exit.typeKind().slotSize()), new Parameter(method, -1));
+      case ReturnInstruction exit -> {
+        Set<Place> result = pop(exit.typeKind().slotSize());
+        flow(isAccessor ? handOn(result) : result, new Parameter(method, -1));
+      }
       case BranchInstruction branch -> {
         String name = branch.opcode().name();
         pop(name.startsWith("IF_") ? 2 : name.startsWith("IF") ? 1 : 0);
@@ -187,13 +223,17 @@ final class MethodScanner {
 
   private void shuffle(Opcode opcode) {
     switch (opcode) {
-      case POP, MONITORENTER, MONITOREXIT, TABLESWITCH, LOOKUPSWITCH, ATHROW -> pop(1);
+      case POP, TABLESWITCH, LOOKUPSWITCH, ATHROW -> pop(1);
+      case MONITORENTER, MONITOREXIT -> handOn(pop(1));
       case POP2 -> pop(2);
       case NEWARRAY, ANEWARRAY, INSTANCEOF -> replace(1, 1);
       case DUP -> duplicate(1, 0);
       case DUP_X1 -> duplicate(1, 1);
       case DUP_X2 -> duplicate(1, 2);
-      case DUP2 -> duplicate(2, 0);
+      case DUP2 -> {
+        current.read(ELEMENT); // as in array[index] += value
+        duplicate(2, 0);
+      }
       case DUP2_X1 -> duplicate(2, 1);
       case DUP2_X2 -> duplicate(2, 2);
       case SWAP -> {
@@ -224,11 +264,15 @@ final class MethodScanner {
       }
       case PUTSTATIC -> {
         pop(size);
+        current.change(Set.of(field));
         List<Fact> source = List.copyOf(facts.subList(statement, facts.size()));
         facts.add(new Fact.Write(field, source, literal));
       }
-      case GETFIELD -> push(size, pop(1));
-      default -> flow(pop(1 + size), Use.CHANGE);
+      case GETFIELD -> {
+        current.read(field.name());
+        push(size, pop(1));
+      }
+      default -> change(pop(1 + size), current.updates(field.name()));
     }
   }
 
@@ -242,6 +286,9 @@ final class MethodScanner {
     List<Set<Place>> arguments = popArguments(call.typeSymbol(), !isStatic);
     String callee = key(owner, signature, isStatic);
     pass(arguments, callee);
+    if (isOwn.test(owner, signature)) {
+      arguments.forEach(current::handOn);
+    }
     if (LOGS.matcher(owner + "." + name).matches()) {
       for (Fact fact : List.copyOf(facts.subList(statement, facts.size()))) {
         if (fact instanceof Fact.Read(Static field)) {
@@ -268,15 +315,17 @@ final class MethodScanner {
       }
       flow(arguments.getFirst(), use);
     } else if (callee.equals("java.lang.System.arraycopy")) {
-      flow(arguments.get(2), Use.CHANGE);
+      change(arguments.get(2), /* isUpdate= */ false);
     } else if (!isStatic && arguments.size() > 1 && FILLS_ARGUMENT.contains(name)) {
-      flow(arguments.get(1), Use.CHANGE);
+      change(arguments.get(1), /* isUpdate= */ false);
     } else if (arguments.size() == 2 && name.equals("forEach")) {
       arguments.getLast().forEach(element -> flow(arguments.getFirst(), element));
     } else if (MODIFIES_ARGUMENT.matcher(callee).matches()
         || (!isStatic && owner.startsWith("java.util.") && MODIFIES.matcher(name).matches())) {
-      flow(arguments.getFirst(), Use.CHANGE);
-    } else if (!isStatic && RETURNS_PART.contains(name)) {
+      boolean isAdder = owner.endsWith("Adder");
+      change(arguments.getFirst(), isAdder || UPDATES.matcher(name).matches());
+    }
+    if (!isStatic && RETURNS_PART.contains(name)) {
       Set<Place> whole = arguments.getFirst();
       for (Place place : whole) {
         if (place instanceof Use all) {
@@ -296,11 +345,14 @@ final class MethodScanner {
     for (ConstantDesc argument : call.bootstrapArgs()) {
       if (argument instanceof DirectMethodHandleDesc target
           && target.lookupDescriptor().startsWith("(")) {
-        String descriptor = target.owner().descriptorString();
-        String owner = descriptor.substring(1, descriptor.length() - 1).replace('/', '.');
+        String owner = nameOf(target.owner());
         String signature = target.methodName() + target.lookupDescriptor();
         boolean isStatic = target.kind().name().endsWith("STATIC");
-        facts.add(new Fact.Call(owner, signature, target.kind().name().endsWith("VIRTUAL"), true));
+        var body = new Fact.Call(owner, signature, target.kind().name().endsWith("VIRTUAL"), true);
+        facts.add(body);
+        if (Fact.isOfFunction(nameOf(call.typeSymbol().returnType()))) {
+          facts.add(new Fact.Function(body));
+        }
         if (target.kind() == DirectMethodHandleDesc.Kind.CONSTRUCTOR) {
           facts.add(new Fact.Instance(owner));
         } else if (owner.startsWith("java.util.") && !captured.isEmpty()) {
@@ -308,6 +360,7 @@ final class MethodScanner {
         } else {
           String callee = key(owner, signature, isStatic);
           pass(captured, callee);
+          flow(Set.of(new Parameter(callee, -1)), Use.OBSERVE);
           lambda = Set.of(new Parameter(callee, target.invocationType().parameterCount() - 1));
         }
       }
@@ -319,6 +372,19 @@ final class MethodScanner {
     for (int index = 0; index < arguments.size(); index++) {
       flow(arguments.get(index), new Parameter(callee, index));
     }
+  }
+
+  private void change(Set<Place> places, boolean isUpdate) {
+    current.change(places);
+    flow(places, Use.CHANGE);
+    if (!isUpdate) {
+      flow(places, Use.SET);
+    }
+  }
+
+  private Set<Place> handOn(Set<Place> places) {
+    current.handOn(places);
+    return places;
   }
 
   private void flow(Set<Place> from, Place to) {
@@ -352,6 +418,9 @@ final class MethodScanner {
 
   private void push(int slots, Set<Place> value) {
     stack.addAll(Collections.nCopies(slots, value));
+    if (slots > 0) {
+      current.touch(value);
+    }
   }
 
   private void replace(int popped, int pushed) {

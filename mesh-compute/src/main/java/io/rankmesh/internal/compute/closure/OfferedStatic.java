@@ -22,7 +22,7 @@ final class OfferedStatic {
 
   /**
    * @param key the {@link StaticValues.Entry#key}
-   * @param isUnchanged whether the object still has the digest of that key
+   * @param isUnchanged whether the object still has the value that the ranks must see
    */
   OfferedStatic(String key, @Nullable Object value, BooleanSupplier isUnchanged, GraphCodec codec) {
     this.key = key;

@@ -5,7 +5,9 @@ import io.rankmesh.internal.compute.closure.Reach.Assignment;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
+import java.lang.classfile.CodeModel;
 import java.lang.classfile.MethodModel;
+import java.lang.classfile.instruction.BranchInstruction;
 import java.lang.reflect.AccessFlag;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
@@ -43,6 +45,8 @@ final class OwnClasses {
   private final Map<Code, List<Fact>> facts = new HashMap<>();
   private final Set<String> indexed = new HashSet<>();
   private final Map<Static, List<Assignment>> assignments = new HashMap<>();
+  private boolean isIndexComplete;
+  private @Nullable StaticChanges changes;
   private @Nullable Set<String> all; // null until it is needed
 
   /** A method of the application. */
@@ -110,17 +114,45 @@ final class OwnClasses {
         _ ->
             parse(code.owner())
                 .map(type -> type.methods().get(code.signature()))
-                .map(method -> MethodScanner.scan(code.owner(), method))
+                .map(method -> MethodScanner.scan(code.owner(), method, this::hasCode))
                 .orElse(List.of()));
   }
 
   /** Returns the assignments of a field in its own class, and in those of the driver. */
   List<Assignment> assignments(Static field) {
-    if (indexed.isEmpty()) {
+    if (!isIndexComplete && !isFinal(field)) {
       ofDriver().forEach(this::index);
+      isIndexComplete = true;
     }
     index(field.owner());
     return List.copyOf(assignments.getOrDefault(field, List.of()));
+  }
+
+  private boolean hasCode(String owner, String signature) {
+    return resolve(owner, signature).isPresent();
+  }
+
+  private boolean isFinal(Static field) {
+    return parse(field.owner()).stream()
+        .flatMap(type -> type.model().fields().stream())
+        .anyMatch(
+            it -> it.fieldName().equalsString(field.name()) && it.flags().has(AccessFlag.FINAL));
+  }
+
+  /** Reads the whole application at the first call. */
+  StaticChanges changes() {
+    if (changes == null) {
+      changes = StaticChanges.of(this);
+    }
+    return changes;
+  }
+
+  /** Returns whether a method has no branch. */
+  boolean isUnconditional(Code code) {
+    return parse(code.owner()).map(type -> type.methods().get(code.signature())).stream()
+        .flatMap(method -> method.code().stream())
+        .flatMap(CodeModel::elementStream)
+        .noneMatch(BranchInstruction.class::isInstance);
   }
 
   private void index(String type) {

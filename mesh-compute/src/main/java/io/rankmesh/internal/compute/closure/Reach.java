@@ -57,16 +57,12 @@ final class Reach {
         case Fact.Instance(String type) -> onInstance(type);
         case Fact.Read(Static field) -> classes.resolve(field).ifPresent(this::onRead);
         case Fact.Write write -> classes.resolve(write.field()).ifPresent(written::add);
-        case Fact.Logged _ -> {}
+        case Fact.Logged _, Fact.Function _ -> {}
         case Fact.Flow(Place from, Place to) ->
             sources.computeIfAbsent(to, _ -> new ArrayList<>()).add(from);
       }
     }
-    for (Place place : origins(Use.CHANGE, sources)) {
-      if (place instanceof Static field) {
-        classes.resolve(field).ifPresent(written::add);
-      }
-    }
+    written.addAll(fields(Use.CHANGE, sources, classes));
   }
 
   private void add(Fact fact) {
@@ -137,8 +133,18 @@ final class Reach {
     }
   }
 
-  /** Returns the places whose objects come to a use, given the direct sources of each place. */
-  static Set<Place> origins(Use use, Map<Place, List<Place>> sources) {
+  /** Returns the fields whose objects come to a use, given the direct sources of each place. */
+  static Set<Static> fields(Use use, Map<Place, List<Place>> sources, OwnClasses classes) {
+    Set<Static> fields = new HashSet<>();
+    for (Place place : origins(use, sources)) {
+      if (place instanceof Static field) {
+        classes.resolve(field).ifPresent(fields::add);
+      }
+    }
+    return fields;
+  }
+
+  private static Set<Place> origins(Use use, Map<Place, List<Place>> sources) {
     Set<Place> found = new HashSet<>();
     Queue<Place> next = new ArrayDeque<>(List.of(use));
     for (Place place = next.poll(); place != null; place = next.poll()) {
@@ -172,6 +178,11 @@ final class Reach {
   /** Returns the fields that the code assigns, or whose objects it modifies. */
   Set<Static> written() {
     return written;
+  }
+
+  /** Returns the fields whose contents the code uses for more than updating them. */
+  Set<Static> observed() {
+    return fields(Use.OBSERVE, sources, classes);
   }
 
   /** Returns the variables and properties that the code names with a constant. */

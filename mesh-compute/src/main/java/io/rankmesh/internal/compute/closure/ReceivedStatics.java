@@ -2,12 +2,10 @@ package io.rankmesh.internal.compute.closure;
 
 import io.rankmesh.internal.compute.closure.StaticValues.Entry;
 import io.rankmesh.internal.compute.graph.GraphCodec;
-import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -187,9 +186,8 @@ final class ReceivedStatics {
           bound,
           "is a constant of an enum; copy the parts that the function needs to local variables");
     }
-    Object own = DataDigest.read(field, null);
     if (bound.isFinal()) {
-      if (own == null || !isContainer(own) || !fill(own, fetch(bound)) || !isSame(bound)) {
+      if (!fill(bound)) {
         throw refusal(
             bound,
             "is final; remove `final`, so that the ranks get the driver's value, or " + REMEDY);
@@ -215,27 +213,20 @@ final class ReceivedStatics {
     return value.orElse(null);
   }
 
-  private static boolean isContainer(Object value) {
-    return value instanceof Collection || value instanceof Map || value.getClass().isArray();
-  }
-
-  /** Gives the object of a final field the driver's elements, and returns whether it takes them. */
-  @SuppressWarnings("unchecked") // both are values of one field
-  private static boolean fill(Object own, @Nullable Object sent) {
-    try {
-      if (own instanceof Collection<?> elements && sent instanceof Collection<?> others) {
-        elements.clear();
-        ((Collection<Object>) elements).addAll(others);
-      } else if (own instanceof Map<?, ?> map && sent instanceof Map<?, ?> other) {
-        map.clear();
-        ((Map<Object, Object>) map).putAll(other);
-      } else if (sent != null && Array.getLength(own) == Array.getLength(sent)) {
-        System.arraycopy(sent, 0, own, 0, Array.getLength(own));
-      }
-      return true;
-    } catch (UnsupportedOperationException immutable) {
+  /** Gives the object of a final field the driver's contents, and returns whether it takes them. */
+  private boolean fill(Bound bound) throws InterruptedException {
+    Optional<Consumer<Object>> copier = Holders.copierInto(DataDigest.read(bound.field(), null));
+    Object contents = copier.isPresent() ? fetch(bound) : null;
+    if (contents == null) {
       return false;
     }
+    try {
+      copier.orElseThrow().accept(contents);
+    } catch (UnsupportedOperationException | ClassCastException unfit) {
+      return false;
+    }
+    // Other functions may already be changing a shared one.
+    return bound.entry().isShared() || isSame(bound);
   }
 
   private static IllegalStateException refusal(Bound bound, String reason) {

@@ -3,7 +3,6 @@ package io.rankmesh.internal.compute.closure;
 import io.rankmesh.internal.compute.closure.CodeServer.ProgramDigests;
 import io.rankmesh.internal.compute.closure.CodeServer.ProgramDigests.NamedDigest;
 import io.rankmesh.internal.compute.closure.Fact.Static;
-import io.rankmesh.internal.compute.closure.OwnClasses.Code;
 import io.rankmesh.internal.compute.closure.Reach.Assignment;
 import io.rankmesh.internal.compute.graph.Digests;
 import io.rankmesh.internal.compute.graph.GraphCodec;
@@ -17,6 +16,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.ConcurrentModificationException;
@@ -54,9 +54,6 @@ public final class StaticInputs {
    */
   private final Set<Static> ofRanks = new HashSet<>();
 
-  /** The methods that the functions so far may run. */
-  private final Set<Code> ofFunctions = new HashSet<>();
-
   /** The last value of each field, so that a loop of jobs serializes it once. */
   private final Map<Field, OfferedStatic> last = new HashMap<>();
 
@@ -92,7 +89,7 @@ public final class StaticInputs {
    *
    * @param variables those from which its class initializes it
    * @param initial the value that its class gives it, if that is a literal
-   * @param isSetByDriver whether code that the function does not reach gives it a value
+   * @param isObserved whether the function does more with it than to update it
    * @param marksRun whether it only marks or times a run, and so has another value in each run
    */
   private record Candidate(
@@ -100,7 +97,7 @@ public final class StaticInputs {
       Field field,
       Set<Variable> variables,
       Optional<Object> initial,
-      boolean isSetByDriver,
+      boolean isObserved,
       boolean marksRun) {}
 
   /** Returns the code that an object in a serialized function brings with it. */
@@ -148,11 +145,14 @@ public final class StaticInputs {
       Field field = candidate.field();
       boolean isShared =
           analysis.written().contains(candidate.name()) || ofRanks.contains(candidate.name());
+      boolean isOfWorld =
+          !candidate.variables().isEmpty()
+              && candidate.variables().stream().allMatch(it -> it.isOfRanks(ofWorld));
       boolean isOfRanks =
           isShared
-              || (!candidate.variables().isEmpty()
-                  && candidate.variables().stream().allMatch(it -> it.isOfRanks(ofWorld)));
-      if ((isOfRanks && !candidate.isSetByDriver()) || !hasValue(candidate)) {
+              ? !isStartValue(candidate, classes)
+              : isOfWorld && !isChangedByDriver(candidate.name(), field, classes);
+      if (isOfRanks || !hasValue(candidate)) {
         continue;
       }
       Object value = DataDigest.read(field, null);
@@ -160,7 +160,9 @@ public final class StaticInputs {
       Optional<Long> ofData = digest(data, field, value);
       Optional<Long> digest =
           ofData.or(() ->
-              candidate.isSetByDriver() && !isShared && !Modifier.isFinal(field.getModifiers())
+              !isShared
+                      && !Modifier.isFinal(field.getModifiers())
+                      && isChangedByDriver(candidate.name(), field, classes)
                   ? digestOfStrategy(value, data, codec)
                   : Optional.empty());
       if (digest.isEmpty()) {
@@ -171,7 +173,10 @@ public final class StaticInputs {
               field,
               StaticValues.Entry.key(candidate.name().toString(), digest.get()),
               value,
-              () -> digest(new DataDigest(covered::contains, true), field, value).equals(ofData),
+              () ->
+                  isShared
+                      || digest(new DataDigest(covered::contains, true), field, value)
+                          .equals(ofData),
               codec);
       values.add(own);
       var entry =
@@ -189,6 +194,7 @@ public final class StaticInputs {
       }
       if (isRecorded
           && !ofRanks.contains(candidate.name())
+          && (candidate.isObserved() || !isShared)
           && !candidate.marksRun()
           && !isSecret(candidate)) {
         digest(new DataDigest(type -> classes.contains(type.getName()), false), field, value)
@@ -304,13 +310,11 @@ public final class StaticInputs {
     }
   }
 
-  private Analysis analyse(OwnClasses classes, Set<Fact> roots) {
+  private static Analysis analyse(OwnClasses classes, Set<Fact> roots) {
     Reach reach = new Reach(classes, roots);
-    ofFunctions.addAll(reach.methods());
     Set<Static> names = new TreeSet<>(Comparator.comparing(Static::toString));
     names.addAll(reach.read());
-    Set<Static> changedOutside =
-        names.isEmpty() ? Set.of() : StaticChanges.outside(ofFunctions, classes);
+    Set<Static> observed = reach.observed();
     List<Candidate> fields = new ArrayList<>();
     for (Static name : names) {
       List<Assignment> assignments = classes.assignments(name);
@@ -321,30 +325,50 @@ public final class StaticInputs {
       if (field.isEmpty()) {
         continue;
       }
-      boolean isSetByDriver = isSetByDriver(name, field.get(), changedOutside);
       boolean marksRun = Incidental.marksRun(name, reach, classes);
       boolean isOfJvm =
           marksRun
               || field.get().isEnumConstant()
               || Incidental.describesJvm(field.get().getType(), source);
-      if (isSetByDriver || !isOfJvm) {
+      if (!isOfJvm || isChangedByDriver(name, field.get(), classes)) {
         Optional<Object> literal =
             initial.stream().allMatch(it -> it.write().isReset())
                 ? Optional.of(0)
                 : initial.getFirst().write().constant().filter(_ -> initial.size() == 1);
         fields.add(
-            new Candidate(name, field.get(), source.variables(), literal, isSetByDriver, marksRun));
+            new Candidate(
+                name, field.get(), source.variables(), literal, observed.contains(name), marksRun));
       }
     }
     return new Analysis(fields, reach.written(), reach.variables(), reach.mayWriteFiles());
   }
 
-  /** Returns whether code that the function does not reach gives a field its value. */
-  private static boolean isSetByDriver(Static name, Field field, Set<Static> changedOutside) {
-    // Parsers of arguments, such as picocli, assign annotated fields by reflection.
-    return Modifier.isFinal(field.getModifiers())
-        ? !field.getType().getPackageName().endsWith(".atomic") && changedOutside.contains(name)
-        : field.getAnnotations().length > 0 || changedOutside.contains(name);
+  /** Returns whether the driver's code may have changed a field. */
+  private static boolean isChangedByDriver(Static name, Field field, OwnClasses classes) {
+    return isOption(field) || classes.changes().changed().contains(name);
+  }
+
+  /**
+   * Returns whether the driver's value counts although functions change the field too. It does not
+   * for a counter, a cache or a log that both sides add to.
+   */
+  private static boolean isStartValue(Candidate candidate, OwnClasses classes) {
+    return (candidate.isObserved() || classes.changes().observed().contains(candidate.name()))
+        && (isOption(candidate.field()) || classes.changes().set().contains(candidate.name()));
+  }
+
+  /** Parsers of arguments, such as picocli, assign annotated fields by reflection. */
+  private static boolean isOption(Field field) {
+    return !Modifier.isFinal(field.getModifiers()) && field.getAnnotations().length > 0;
+  }
+
+  /** Returns false for a constant of an enum that nobody can modify. */
+  private static boolean hasState(Field field) {
+    return !field.isEnumConstant()
+        || Arrays.stream(field.getType().getDeclaredFields())
+            .filter(it -> !Modifier.isStatic(it.getModifiers()))
+            .anyMatch(
+                it -> !Modifier.isFinal(it.getModifiers()) || !DataDigest.isPlain(it.getType()));
   }
 
   /** Skips the fields that compilers and agents add. */
@@ -352,7 +376,7 @@ public final class StaticInputs {
     try {
       Class<?> owner = Class.forName(name.owner(), false, classes.main().getClassLoader());
       return Optional.of(owner.getDeclaredField(name.name()))
-          .filter(it -> !it.isSynthetic() && it.trySetAccessible());
+          .filter(it -> !it.isSynthetic() && hasState(it) && it.trySetAccessible());
     } catch (ReflectiveOperationException | LinkageError onlyOnTheHosts) {
       return Optional.empty();
     }

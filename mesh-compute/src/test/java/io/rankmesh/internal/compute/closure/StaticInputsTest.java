@@ -3,6 +3,7 @@ package io.rankmesh.internal.compute.closure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.example.inputs.BothSides;
 import com.example.inputs.Program;
 import io.rankmesh.internal.compute.closure.ReceivedStatics.Jvm;
 import io.rankmesh.internal.compute.closure.StaticInputs.Snapshot;
@@ -32,7 +33,8 @@ class StaticInputsTest {
           return out;
         });
     Map<String, String> ofWorld = Map.of("variable OF_WORLD", "1");
-    return driver.read(Program.class, roots, ofWorld, /* isRecorded= */ true, CODEC);
+    return driver.read(
+        function.getClass().getNestHost(), roots, ofWorld, /* isRecorded= */ true, CODEC);
   }
 
   private List<String> fields(Object function) {
@@ -87,6 +89,43 @@ class StaticInputsTest {
       })
   void findsAFieldThatTheDriverHasSet(String field) {
     assertThat(fields(Program.readingWhatTheDriverHasSet(field))).containsExactly(field);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"METRICS", "PROGRESS", "TIMES", "EVENTS", "nanos", "SQUARES", "WORDS", "OF_JOBS"})
+  void leavesWhatBothSidesOnlyCountOrCacheToEachJvm(String field) {
+    assertThat(fields(BothSides.changing(field))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"REGISTRY", "level", "INDEX", "MODE", "OPTIONS"})
+  void findsWhatTheDriverSetsAndAFunctionChangesAndUses(String field) {
+    assertThat(fields(BothSides.changing(field))).containsExactly(field);
+  }
+
+  @Test
+  void sendsAStartValueBeforeTheUpdatesThatALaterFunctionReads() {
+    Snapshot call = read(BothSides.changing("total"));
+
+    assertThat(call.values()).isPresent();
+    assertThat(call.digests()).isEmpty();
+  }
+
+  @Test
+  void fillsFinalHoldersOfValues() throws InterruptedException {
+    BothSides.FIXED.set(1, 5);
+    BothSides.LIMIT.set(5);
+    BothSides.CHOSEN.set(5);
+    Snapshot call = read(BothSides.readingHolders());
+    BothSides.FIXED.set(1, 0);
+    BothSides.LIMIT.set(0);
+    BothSides.CHOSEN.flip(4, 6);
+
+    acquire(call, Jvm.WORLD).release();
+
+    assertThat(List.of(BothSides.FIXED, BothSides.LIMIT, BothSides.CHOSEN))
+        .hasToString("[[0, 5], 5, {5}]");
   }
 
   @Test
