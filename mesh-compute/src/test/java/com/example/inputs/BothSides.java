@@ -7,6 +7,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -23,13 +24,17 @@ public final class BothSides {
   private static final Map<Integer, Integer> SQUARES = new HashMap<>();
   private static final List<String> WORDS = new ArrayList<>();
   private static final int[] OF_JOBS = new int[1];
-  private static final Map<String, Integer> REGISTRY = new HashMap<>();
+  private static final AtomicInteger ROWS = new AtomicInteger();
+  private static final String ID = UUID.randomUUID().toString();
+  private static final Net NET = new Net();
+  private static final double[] VALUES = {1};
   private static final Map<String, List<Integer>> INDEX = new HashMap<>();
   private static final AtomicReference<String> MODE = new AtomicReference<>();
   private static final Metrics OPTIONS = new Metrics();
   private static boolean isLoaded;
   private static long nanos;
   private static int level;
+  private static Net chosen;
   private static int total;
 
   private BothSides() {}
@@ -47,6 +52,11 @@ public final class BothSides {
     }
   }
 
+  static final class Net {
+    final double[] weights = {1};
+    double output;
+  }
+
   private static void drive() {
     METRICS.limit = 5;
     PROGRESS.count += 2;
@@ -56,8 +66,13 @@ public final class BothSides {
     total = 100;
     square(3);
     load("words");
-    register("a", 5);
-    setLevel(5);
+    if (level == 0) {
+      level = 5;
+    }
+    chosen = new Net();
+    ROWS.set(0);
+    NET.weights[0] -= 0.5;
+    VALUES[0] += 1;
     INDEX.computeIfAbsent("a", _ -> new ArrayList<>()).add(5);
     MODE.set("fast");
     OPTIONS.limit = 5;
@@ -83,14 +98,6 @@ public final class BothSides {
 
   private static void add(String word) {
     WORDS.add(word);
-  }
-
-  private static void register(String key, int value) {
-    REGISTRY.put(key, value);
-  }
-
-  private static void setLevel(int value) {
-    level = value;
   }
 
   /** Returns a function that changes a field, after the driver has changed that too. */
@@ -128,16 +135,26 @@ public final class BothSides {
       case "the result of total" -> (rank, item) -> total;
       case "OF_JOBS" -> (rank, item) -> ++OF_JOBS[0];
       case "a later job" -> (rank, item) -> OF_JOBS[0] = 7;
-      case "REGISTRY" ->
+      case "the events" -> (rank, item) -> List.copyOf(EVENTS);
+      case "the times" -> (rank, item) -> Map.copyOf(TIMES);
+      case "the count" -> (rank, item) -> METRICS.count;
+      case "ROWS" -> (rank, item) -> ROWS.addAndGet(10);
+      case "ID" ->
           (rank, item) -> {
-            register("b", 1);
-            return REGISTRY.get("a");
+            String line = "%s: %s".formatted(ID, item);
+            System.out.println(line);
+            return item;
           };
-      case "level" ->
+      case "level" -> (rank, item) -> level = Math.max(level, 1);
+      case "NET" -> (rank, item) -> NET.output = NET.weights[0];
+      case "chosen" ->
           (rank, item) -> {
-            setLevel(Math.max(level, 1));
-            return level;
+            if (chosen == null) {
+              chosen = new Net();
+            }
+            return chosen.weights;
           };
+      case "VALUES" -> (rank, item) -> VALUES[0] *= 2;
       case "INDEX" -> (rank, item) -> INDEX.computeIfAbsent("a", _ -> new ArrayList<>());
       case "MODE" -> (rank, item) -> MODE.compareAndSet(null, "slow");
       case "OPTIONS" ->
@@ -147,6 +164,12 @@ public final class BothSides {
           };
       default -> throw new IllegalArgumentException(field);
     };
+  }
+
+  /** Changes the options as a rank in the driver's JVM and the driver would. */
+  public static void setOptions(long count, int limit) {
+    OPTIONS.count = count;
+    OPTIONS.limit = limit;
   }
 
   public static TaskFunction<Object, Object> readingHolders() {

@@ -172,7 +172,7 @@ final class DataDigest {
       return ofArray(value, depth);
     } else if (!type.isHidden() && isOwn.test(type)) {
       classes.add(type);
-      digest = text(type.getName()) + ofFields(value, depth);
+      digest = text(type.getName()) + ofFields(value, _ -> true, depth);
     } else if (value instanceof Optional<?> optional) {
       digest = mix(8, digest(optional.orElse(null), depth));
     } else if (value instanceof AtomicReference<?> reference) {
@@ -196,13 +196,18 @@ final class DataDigest {
 
   /** Returns the digest of what a lambda has captured. */
   long ofFields(Object lambda) {
-    return ofFields(lambda, 0);
+    return ofFields(lambda, _ -> true, 0);
   }
 
-  private long ofFields(Object value, int depth) {
+  /** Returns the digest of the fields of an object that have these names. */
+  long ofFields(Object value, Set<String> names) {
+    return ofFields(value, names::contains, 0);
+  }
+
+  private long ofFields(Object value, Predicate<String> counts, int depth) {
     long digest = 0;
     for (Field field : FIELDS.get(value.getClass())) {
-      if (hasSecrets || !Settings.isSecret(field.getName())) {
+      if (counts.test(field.getName()) && (hasSecrets || !Settings.isSecret(field.getName()))) {
         digest += mix(text(field.getName()), digest(read(field, value), depth));
       }
     }

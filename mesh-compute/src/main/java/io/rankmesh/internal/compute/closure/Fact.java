@@ -30,21 +30,23 @@ sealed interface Fact {
 
   record Read(Static field) implements Fact {}
 
-  /** One of its reads of a field is in a statement that logs or prints. */
-  record Logged(Static field) implements Fact {}
-
   /**
    * It assigns a static field.
    *
-   * @param source the facts of the code that computes the value
+   * @param source the facts of the code that computes the value, and of the conditions just before
+   *     it
    * @param constant the value, if the code has it as a literal. That of null is zero.
+   * @param isUpdate whether the value is computed from the old one
    */
-  record Write(Static field, List<Fact> source, Optional<Object> constant) implements Fact {
+  record Write(Static field, List<Fact> source, Optional<Object> constant, boolean isUpdate)
+      implements Fact {
     /** Returns whether the value is null, false or zero. */
     boolean isReset() {
-      return constant
-          .filter(it -> it instanceof Number number && number.doubleValue() == 0)
-          .isPresent();
+      return constant.filter(Write::isZero).isPresent();
+    }
+
+    static boolean isZero(Object literal) {
+      return literal instanceof Number number && number.doubleValue() == 0;
     }
   }
 
@@ -61,6 +63,9 @@ sealed interface Fact {
     }
   }
 
+  /** A field of all objects of a class. */
+  record Part(String owner, String name) implements Place {}
+
   /** A parameter of a method, where the receiver is the first; or at -1, its result. */
   record Parameter(String method, int index) implements Place {}
 
@@ -71,7 +76,7 @@ sealed interface Fact {
     CHANGE,
     /** It is modified with a new value, and not as a counter or a cache is. */
     SET,
-    /** Its contents may influence something other than itself. */
+    /** Its contents may influence something other than itself or a log. */
     OBSERVE,
     /** The object is the name of an environment variable, or the map of all of them. */
     VARIABLE,

@@ -3,7 +3,6 @@ package io.rankmesh.internal.compute.closure;
 import io.rankmesh.internal.compute.closure.Fact.Static;
 import io.rankmesh.internal.compute.closure.OwnClasses.Code;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -58,12 +57,12 @@ final class Incidental {
         classes.assignments(name).stream().flatMap(it -> it.write().source().stream()).toList();
     boolean isTime = asksClock(source, classes);
     if (isTime || calls(source, ASKS_CHANCE)) {
-      return function.methods().stream()
-          .map(classes::facts)
-          .allMatch(facts ->
-              Collections.frequency(facts, new Fact.Read(name))
-                      <= Collections.frequency(facts, new Fact.Logged(name))
-                  || (isTime && asksClock(facts, classes)));
+      return !function.effects().observes(name)
+          || (isTime
+              && function.methods().stream()
+                  .map(classes::facts)
+                  .filter(facts -> facts.contains(new Fact.Read(name)))
+                  .allMatch(facts -> asksClock(facts, classes)));
     }
     return source.stream()
         .anyMatch(fact ->

@@ -51,7 +51,7 @@ final class MethodScanner {
   /** The methods of the JDK's collections and atomics that modify their receiver. */
   private static final Pattern MODIFIES =
       Pattern.compile(
-          "(put|add|remove|retain|replace|compute|merge|clear|set|lazySet|offer|poll|push|pop|take"
+          "(put|add|load|remove|retain|replace|compute|merge|clear|set|lazySet|offer|poll|push|pop|take"
               + "|drain|sort|getAnd|compareAnd|increment|decrement|update|accumulate).*");
 
   /** Those of them that count, cache or evict. */
@@ -69,6 +69,7 @@ final class MethodScanner {
   private static final Pattern LOGS =
       Pattern.compile(
           "java.io.PrintStream.print.*|.*Logger.(log|trace|debug|fine|info|warn|warning|error|severe)");
+  private static final Pattern FORMATS = Pattern.compile("java.lang.String.format(ted)?");
   private static final Set<String> RETURNS_PART =
       Set.of(
           "get",
@@ -89,6 +90,7 @@ final class MethodScanner {
   private final String method;
   private final BiPredicate<String, String> isOwn;
   private final boolean isInitializer;
+  private final boolean isConstructor;
   private final boolean isAccessor;
   private final List<Fact> facts = new ArrayList<>();
   private final List<Set<Place>> stack = new ArrayList<>();
@@ -103,6 +105,7 @@ final class MethodScanner {
     boolean isStatic = model.flags().has(AccessFlag.STATIC);
     this.method = key(owner, signature(model), isStatic);
     this.isOwn = isOwn;
+    this.isConstructor = model.methodName().equalsString("<init>");
     this.isAccessor = isStatic && model.methodTypeSymbol().parameterCount() == 0;
     this.isInitializer = model.methodName().equalsString("<clinit>");
     int slot = 0;
@@ -260,20 +263,32 @@ final class MethodScanner {
     switch (access.opcode()) {
       case GETSTATIC -> {
         facts.add(new Fact.Read(field));
+        current.read(field.toString());
         push(size, Set.of(field));
       }
       case PUTSTATIC -> {
         pop(size);
         current.change(Set.of(field));
         List<Fact> source = List.copyOf(facts.subList(statement, facts.size()));
-        facts.add(new Fact.Write(field, source, literal));
+        facts.add(new Fact.Write(field, source, literal, current.updates(field.toString())));
       }
       case GETFIELD -> {
         current.read(field.name());
-        push(size, pop(1));
+        push(size, withPart(pop(1), field));
       }
-      default -> change(pop(1 + size), current.updates(field.name()));
+      default -> {
+        Set<Place> object = pop(1 + size);
+        if (!isConstructor) {
+          change(withPart(object, field), current.updates(field.name()));
+        }
+      }
     }
+  }
+
+  private static Set<Place> withPart(Set<Place> object, Static field) {
+    Set<Place> places = new HashSet<>(object);
+    places.add(new Fact.Part(field.owner(), field.name()));
+    return places;
   }
 
   private void call(InvokeInstruction call) {
@@ -290,11 +305,10 @@ final class MethodScanner {
       arguments.forEach(current::handOn);
     }
     if (LOGS.matcher(owner + "." + name).matches()) {
-      for (Fact fact : List.copyOf(facts.subList(statement, facts.size()))) {
-        if (fact instanceof Fact.Read(Static field)) {
-          facts.add(new Fact.Logged(field));
-        }
-      }
+      current.handOnAll();
+    } else if (FORMATS.matcher(owner + "." + name).matches()) {
+      push(1, current.handOnAll());
+      return;
     }
     push(
         size(call.typeSymbol().returnType()),
@@ -322,8 +336,11 @@ final class MethodScanner {
       arguments.getLast().forEach(element -> flow(arguments.getFirst(), element));
     } else if (MODIFIES_ARGUMENT.matcher(callee).matches()
         || (!isStatic && owner.startsWith("java.util.") && MODIFIES.matcher(name).matches())) {
-      boolean isAdder = owner.endsWith("Adder");
-      change(arguments.getFirst(), isAdder || UPDATES.matcher(name).matches());
+      boolean isReset =
+          owner.contains(".atomic.") && literal.filter(Fact.Write::isZero).isPresent();
+      change(
+          arguments.getFirst(),
+          isReset || owner.endsWith("Adder") || UPDATES.matcher(name).matches());
     }
     if (!isStatic && RETURNS_PART.contains(name)) {
       Set<Place> whole = arguments.getFirst();
@@ -342,6 +359,10 @@ final class MethodScanner {
   private void link(InvokeDynamicInstruction call) {
     Set<Place> lambda = UNKNOWN;
     List<Set<Place>> captured = popArguments(call.typeSymbol(), false);
+    if (call.name().equalsString("makeConcatWithConstants")) {
+      push(1, current.handOnAll());
+      return;
+    }
     for (ConstantDesc argument : call.bootstrapArgs()) {
       if (argument instanceof DirectMethodHandleDesc target
           && target.lookupDescriptor().startsWith("(")) {

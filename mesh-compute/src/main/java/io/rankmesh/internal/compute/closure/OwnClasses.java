@@ -5,9 +5,7 @@ import io.rankmesh.internal.compute.closure.Reach.Assignment;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
-import java.lang.classfile.CodeModel;
 import java.lang.classfile.MethodModel;
-import java.lang.classfile.instruction.BranchInstruction;
 import java.lang.reflect.AccessFlag;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
@@ -46,7 +44,7 @@ final class OwnClasses {
   private final Set<String> indexed = new HashSet<>();
   private final Map<Static, List<Assignment>> assignments = new HashMap<>();
   private boolean isIndexComplete;
-  private @Nullable StaticChanges changes;
+  private @Nullable Sides sides;
   private @Nullable Set<String> all; // null until it is needed
 
   /** A method of the application. */
@@ -140,19 +138,11 @@ final class OwnClasses {
   }
 
   /** Reads the whole application at the first call. */
-  StaticChanges changes() {
-    if (changes == null) {
-      changes = StaticChanges.of(this);
+  Sides sides() {
+    if (sides == null) {
+      sides = new Sides(this);
     }
-    return changes;
-  }
-
-  /** Returns whether a method has no branch. */
-  boolean isUnconditional(Code code) {
-    return parse(code.owner()).map(type -> type.methods().get(code.signature())).stream()
-        .flatMap(method -> method.code().stream())
-        .flatMap(CodeModel::elementStream)
-        .noneMatch(BranchInstruction.class::isInstance);
+    return sides;
   }
 
   private void index(String type) {

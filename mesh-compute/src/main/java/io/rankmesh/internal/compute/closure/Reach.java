@@ -7,10 +7,8 @@ import io.rankmesh.internal.compute.closure.OwnClasses.Code;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -38,8 +36,7 @@ final class Reach {
   private final List<Fact.Call> virtualCalls = new ArrayList<>();
   private final Set<String> instances = new HashSet<>();
   private final Set<Static> read = new HashSet<>();
-  private final Set<Static> written = new HashSet<>();
-  private final Map<Place, List<Place>> sources = new HashMap<>();
+  private final Effects effects;
 
   /** An assignment of a static field, and the method that has it. */
   record Assignment(Code method, Fact.Write write) {
@@ -56,13 +53,10 @@ final class Reach {
         case Fact.Call call -> onCall(call);
         case Fact.Instance(String type) -> onInstance(type);
         case Fact.Read(Static field) -> classes.resolve(field).ifPresent(this::onRead);
-        case Fact.Write write -> classes.resolve(write.field()).ifPresent(written::add);
-        case Fact.Logged _, Fact.Function _ -> {}
-        case Fact.Flow(Place from, Place to) ->
-            sources.computeIfAbsent(to, _ -> new ArrayList<>()).add(from);
+        case Fact.Write _, Fact.Flow _, Fact.Function _ -> {}
       }
     }
-    written.addAll(fields(Use.CHANGE, sources, classes));
+    this.effects = new Effects(seen, classes);
   }
 
   private void add(Fact fact) {
@@ -133,26 +127,6 @@ final class Reach {
     }
   }
 
-  /** Returns the fields whose objects come to a use, given the direct sources of each place. */
-  static Set<Static> fields(Use use, Map<Place, List<Place>> sources, OwnClasses classes) {
-    Set<Static> fields = new HashSet<>();
-    for (Place place : origins(use, sources)) {
-      if (place instanceof Static field) {
-        classes.resolve(field).ifPresent(fields::add);
-      }
-    }
-    return fields;
-  }
-
-  private static Set<Place> origins(Use use, Map<Place, List<Place>> sources) {
-    Set<Place> found = new HashSet<>();
-    Queue<Place> next = new ArrayDeque<>(List.of(use));
-    for (Place place = next.poll(); place != null; place = next.poll()) {
-      sources.getOrDefault(place, List.of()).stream().filter(found::add).forEach(next::add);
-    }
-    return found;
-  }
-
   Set<Code> methods() {
     return methods;
   }
@@ -175,21 +149,15 @@ final class Reach {
     return read;
   }
 
-  /** Returns the fields that the code assigns, or whose objects it modifies. */
-  Set<Static> written() {
-    return written;
-  }
-
-  /** Returns the fields whose contents the code uses for more than updating them. */
-  Set<Static> observed() {
-    return fields(Use.OBSERVE, sources, classes);
+  Effects effects() {
+    return effects;
   }
 
   /** Returns the variables and properties that the code names with a constant. */
   Set<Variable> variables() {
     Set<Variable> named = new HashSet<>();
     for (Use use : List.of(Use.VARIABLE, Use.PROPERTY)) {
-      for (Place place : origins(use, sources)) {
+      for (Place place : effects.origins(use)) {
         if (place instanceof Fact.Text(String name) && !name.isEmpty()) {
           named.add(new Variable(name, use == Use.PROPERTY));
         }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * What one statement or condition does with the objects that it touches. It tells {@code
@@ -24,6 +25,14 @@ final class Statement {
   /** The objects go to a variable or method, whose own statements tell what happens to them. */
   void handOn(Set<Place> places) {
     handedOn.addAll(places);
+  }
+
+  /** Hands on all that the statement has touched so far, and returns that. */
+  Set<Place> handOnAll() {
+    handedOn.addAll(touched);
+    return touched.stream()
+        .filter(place -> !(place instanceof Fact.Text || place instanceof Use))
+        .collect(Collectors.toSet());
   }
 
   void change(Set<Place> places) {

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -54,6 +55,9 @@ public final class StaticInputs {
    */
   private final Set<Static> ofRanks = new HashSet<>();
 
+  /** The digest of each field at the first call that has sent it. */
+  private final Map<Static, Long> firstDigests = new HashMap<>();
+
   /** The last value of each field, so that a loop of jobs serializes it once. */
   private final Map<Field, OfferedStatic> last = new HashMap<>();
 
@@ -79,17 +83,13 @@ public final class StaticInputs {
   private record Function(Class<?> owner, Set<Fact> roots) {}
 
   private record Analysis(
-      List<Candidate> fields,
-      Set<Static> written,
-      Set<Variable> variables,
-      boolean mayWriteFiles) {}
+      List<Candidate> fields, Effects effects, Set<Variable> variables, boolean mayWriteFiles) {}
 
   /**
    * A field that a function reads.
    *
    * @param variables those from which its class initializes it
    * @param initial the value that its class gives it, if that is a literal
-   * @param isObserved whether the function does more with it than to update it
    * @param marksRun whether it only marks or times a run, and so has another value in each run
    */
   private record Candidate(
@@ -97,7 +97,6 @@ public final class StaticInputs {
       Field field,
       Set<Variable> variables,
       Optional<Object> initial,
-      boolean isObserved,
       boolean marksRun) {}
 
   /** Returns the code that an object in a serialized function brings with it. */
@@ -144,14 +143,15 @@ public final class StaticInputs {
     for (Candidate candidate : analysis.fields()) {
       Field field = candidate.field();
       boolean isShared =
-          analysis.written().contains(candidate.name()) || ofRanks.contains(candidate.name());
+          analysis.effects().written().contains(candidate.name())
+              || ofRanks.contains(candidate.name());
       boolean isOfWorld =
           !candidate.variables().isEmpty()
               && candidate.variables().stream().allMatch(it -> it.isOfRanks(ofWorld));
       boolean isOfRanks =
           isShared
-              ? !isStartValue(candidate, classes)
-              : isOfWorld && !isChangedByDriver(candidate.name(), field, classes);
+              ? !classes.sides().needsStartValue(candidate.name(), field, analysis.effects())
+              : isOfWorld && !classes.sides().isChangedByDriver(candidate.name(), field);
       if (isOfRanks || !hasValue(candidate)) {
         continue;
       }
@@ -162,7 +162,7 @@ public final class StaticInputs {
           ofData.or(() ->
               !isShared
                       && !Modifier.isFinal(field.getModifiers())
-                      && isChangedByDriver(candidate.name(), field, classes)
+                      && classes.sides().isChangedByDriver(candidate.name(), field)
                   ? digestOfStrategy(value, data, codec)
                   : Optional.empty());
       if (digest.isEmpty()) {
@@ -192,13 +192,9 @@ public final class StaticInputs {
       if (value instanceof Path || value instanceof File) {
         paths.add(value);
       }
-      if (isRecorded
-          && !ofRanks.contains(candidate.name())
-          && (candidate.isObserved() || !isShared)
-          && !candidate.marksRun()
-          && !isSecret(candidate)) {
-        digest(new DataDigest(type -> classes.contains(type.getName()), false), field, value)
-            .or(() -> digest)
+      firstDigests.putIfAbsent(candidate.name(), digest.get());
+      if (isRecorded && !candidate.marksRun() && !isSecret(candidate)) {
+        recorded(candidate, value, digest.get(), isShared, analysis.effects(), classes)
             .ifPresent(it -> ProgramDigests.putInput(digests, "the static field " + entry, it));
       }
     }
@@ -207,7 +203,7 @@ public final class StaticInputs {
     if (all.size() > roots.size()) { // the fields hold objects, whose methods may read further ones
       return read(owner, all, ofWorld, isRecorded, codec);
     }
-    ofRanks.addAll(analysis.written());
+    ofRanks.addAll(analysis.effects().written());
     List<String> types = data.classes().stream().map(Class::getName).sorted().toList();
     return new Snapshot(
         entries.isEmpty() ? Optional.empty() : Optional.of(new StaticValues(entries, types)),
@@ -218,6 +214,35 @@ public final class StaticInputs {
             .filter(variable -> !variable.isOfRanks(ofWorld) && !variable.isSecret())
             .toList(),
         analysis.mayWriteFiles());
+  }
+
+  /**
+   * Returns the digest that counts for resuming. It has no secrets, and nothing that the ranks in
+   * this JVM may have changed, because that differs from run to run.
+   */
+  private Optional<Long> recorded(
+      Candidate candidate,
+      @Nullable Object value,
+      long digest,
+      boolean isShared,
+      Effects function,
+      OwnClasses classes) {
+    Static name = candidate.name();
+    DataDigest data = new DataDigest(type -> classes.contains(type.getName()), false);
+    if (isShared) {
+      Set<String> parts = classes.sides().inputParts(name, candidate.field(), function);
+      if (value != null
+          && !parts.isEmpty()
+          && !classes.sides().isAssignedByDriver(name, candidate.field())) {
+        return Optional.of(data.ofFields(value, parts));
+      }
+      boolean mayBeOfRanks =
+          ofRanks.contains(name) && !Objects.equals(firstDigests.get(name), digest);
+      if (mayBeOfRanks || !function.observes(name)) {
+        return Optional.empty();
+      }
+    }
+    return digest(data, candidate.field(), value).or(() -> Optional.of(digest));
   }
 
   private static Optional<Long> digest(DataDigest data, Field field, @Nullable Object value) {
@@ -314,7 +339,6 @@ public final class StaticInputs {
     Reach reach = new Reach(classes, roots);
     Set<Static> names = new TreeSet<>(Comparator.comparing(Static::toString));
     names.addAll(reach.read());
-    Set<Static> observed = reach.observed();
     List<Candidate> fields = new ArrayList<>();
     for (Static name : names) {
       List<Assignment> assignments = classes.assignments(name);
@@ -330,36 +354,15 @@ public final class StaticInputs {
           marksRun
               || field.get().isEnumConstant()
               || Incidental.describesJvm(field.get().getType(), source);
-      if (!isOfJvm || isChangedByDriver(name, field.get(), classes)) {
+      if (!isOfJvm || classes.sides().isChangedByDriver(name, field.get())) {
         Optional<Object> literal =
             initial.stream().allMatch(it -> it.write().isReset())
                 ? Optional.of(0)
                 : initial.getFirst().write().constant().filter(_ -> initial.size() == 1);
-        fields.add(
-            new Candidate(
-                name, field.get(), source.variables(), literal, observed.contains(name), marksRun));
+        fields.add(new Candidate(name, field.get(), source.variables(), literal, marksRun));
       }
     }
-    return new Analysis(fields, reach.written(), reach.variables(), reach.mayWriteFiles());
-  }
-
-  /** Returns whether the driver's code may have changed a field. */
-  private static boolean isChangedByDriver(Static name, Field field, OwnClasses classes) {
-    return isOption(field) || classes.changes().changed().contains(name);
-  }
-
-  /**
-   * Returns whether the driver's value counts although functions change the field too. It does not
-   * for a counter, a cache or a log that both sides add to.
-   */
-  private static boolean isStartValue(Candidate candidate, OwnClasses classes) {
-    return (candidate.isObserved() || classes.changes().observed().contains(candidate.name()))
-        && (isOption(candidate.field()) || classes.changes().set().contains(candidate.name()));
-  }
-
-  /** Parsers of arguments, such as picocli, assign annotated fields by reflection. */
-  private static boolean isOption(Field field) {
-    return !Modifier.isFinal(field.getModifiers()) && field.getAnnotations().length > 0;
+    return new Analysis(fields, reach.effects(), reach.variables(), reach.mayWriteFiles());
   }
 
   /** Returns false for a constant of an enum that nobody can modify. */

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** This JVM is first the driver, and then a rank whose fields have other values. */
@@ -93,15 +94,45 @@ class StaticInputsTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"METRICS", "PROGRESS", "TIMES", "EVENTS", "nanos", "SQUARES", "WORDS", "OF_JOBS"})
+      strings = {
+        "METRICS",
+        "PROGRESS",
+        "TIMES",
+        "EVENTS",
+        "nanos",
+        "SQUARES",
+        "WORDS",
+        "OF_JOBS",
+        "ROWS",
+        "ID"
+      })
   void leavesWhatBothSidesOnlyCountOrCacheToEachJvm(String field) {
     assertThat(fields(BothSides.changing(field))).isEmpty();
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"REGISTRY", "level", "INDEX", "MODE", "OPTIONS"})
+  @ValueSource(strings = {"NET", "chosen", "VALUES", "level", "INDEX", "MODE", "OPTIONS"})
   void findsWhatTheDriverSetsAndAFunctionChangesAndUses(String field) {
     assertThat(fields(BothSides.changing(field))).containsExactly(field);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"EVENTS, the events", "TIMES, the times", "METRICS, the count"})
+  void letsALaterFunctionCollectWhatTheRanksHaveNoted(String field, String collector) {
+    read(BothSides.changing(field));
+
+    assertThat(fields(BothSides.changing(collector))).isEmpty();
+  }
+
+  @Test
+  void recordsTheOptionsInAnObjectButNotItsCounters() {
+    Object function = BothSides.changing("OPTIONS");
+    Snapshot first = read(function);
+
+    BothSides.setOptions(/* count= */ 9, /* limit= */ 5);
+    assertThat(read(function).digests()).isNotEmpty().isEqualTo(first.digests());
+    BothSides.setOptions(/* count= */ 9, /* limit= */ 6);
+    assertThat(read(function).digests()).isNotEmpty().isNotEqualTo(first.digests());
   }
 
   @Test
