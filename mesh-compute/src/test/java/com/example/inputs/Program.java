@@ -94,6 +94,14 @@ public final class Program {
     final long created = System.nanoTime();
   }
 
+  static final class Created {
+    static final Uses ALL = new Uses();
+
+    Created() {
+      ALL.uses++;
+    }
+  }
+
   static final class Uses {
     int uses;
   }
@@ -228,6 +236,7 @@ public final class Program {
   }
 
   public static TaskFunction<Integer, Integer> keepingOwnState() {
+    new Created();
     Singleton.INSTANCE.hashCode();
     return (rank, item) -> {
       calls++;
@@ -238,6 +247,7 @@ public final class Program {
       }
       COUNTS.values().forEach(count -> count.addAndGet(item));
       RANDOM.nextBytes(BUFFER);
+      new Created();
       Singleton.INSTANCE.hashCode();
       LOG.debug("{} ms for {}", now() - STARTED, VARIABLES.size());
       LOG.debug("run " + ID + " found {}", "a".matches(ANY));

@@ -84,7 +84,7 @@ final class Effects {
     return assigned.contains(field);
   }
 
-  /** The same, but not as a default, after a test of the old value. */
+  /** Returns whether the code assigns a field without testing its old value first. */
   boolean replaces(Static field) {
     return replaced.contains(field);
   }

@@ -47,7 +47,7 @@ final class Holders {
   }
 
   private static void fill(Collection<Object> own, Collection<?> sent) {
-    // A list may have a fixed size.
+    // A list from Arrays.asList can replace its elements, but can't be cleared.
     if (own instanceof List<Object> list
         && sent instanceof List<?> other
         && list.size() == other.size()) {

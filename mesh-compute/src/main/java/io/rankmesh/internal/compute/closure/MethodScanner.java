@@ -54,7 +54,7 @@ final class MethodScanner {
           "(put|add|load|remove|retain|replace|compute|merge|clear|set|lazySet|offer|poll|push|pop|take"
               + "|drain|sort|getAnd|compareAnd|increment|decrement|update|accumulate).*");
 
-  /** Those of them that count, cache or evict. */
+  /** The modifying methods that count, cache or evict. */
   private static final Pattern UPDATES =
       Pattern.compile(
           "(merge|compute|putIfAbsent|addAndGet|getAnd(Add|Inc|Dec|Acc)|increment|decrement"
@@ -278,7 +278,8 @@ final class MethodScanner {
       }
       default -> {
         Set<Place> object = pop(1 + size);
-        if (!isConstructor) {
+        // A constructor that sets its own fields modifies no existing object.
+        if (!isConstructor || !object.equals(Set.of(new Parameter(method, 0)))) {
           change(withPart(object, field), current.updates(field.name()));
         }
       }

@@ -225,7 +225,7 @@ final class ReceivedStatics {
     } catch (UnsupportedOperationException | ClassCastException unfit) {
       return false;
     }
-    // Other functions may already be changing a shared one.
+    // A field that functions modify need not match the digest of the call any more.
     return bound.entry().isShared() || isSame(bound);
   }
 

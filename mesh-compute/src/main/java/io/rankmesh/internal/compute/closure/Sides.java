@@ -72,7 +72,7 @@ final class Sides {
     Class<?> type = field.getType();
     boolean isAssigned = isAssignedByDriver(name, field);
     boolean isUsed = function.observes(name) || ranks.observes(name);
-    // One that only adds to a collection keeps a log, and one that only reads it collects that.
+    // A function that only adds to a collection, or only reads it, uses it as the ranks' log.
     boolean worksOnIt = function.written().contains(name) && function.observes(name);
     if (DataDigest.isPlain(type)
         && !type.getName().contains(".atomic.")
