@@ -40,7 +40,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.regex.Pattern;
 
 /**
  * Lists the {@link Fact}s of a method. It goes through the bytecode once, and tracks where each
@@ -48,43 +47,7 @@ import java.util.regex.Pattern;
  * results.put(key, RATES.get(key))}.
  */
 final class MethodScanner {
-  /** The methods of the JDK's collections and atomics that modify their receiver. */
-  private static final Pattern MODIFIES =
-      Pattern.compile(
-          "(put|add|load|remove|retain|replace|compute|merge|clear|set|lazySet|offer|poll|push|pop|take"
-              + "|drain|sort|getAnd|compareAnd|increment|decrement|update|accumulate).*");
-
-  /** The modifying methods that count, cache or evict. */
-  private static final Pattern UPDATES =
-      Pattern.compile(
-          "(merge|compute|putIfAbsent|addAndGet|getAnd(Add|Inc|Dec|Acc)|increment|decrement"
-              + "|accumulate|clear|remove|retain|poll|pop|take|drain).*");
-
   private static final String ELEMENT = "[]";
-  private static final Pattern MODIFIES_ARGUMENT =
-      Pattern.compile("java.util.(Arrays|Collections).(fill|setAll|sort|shuffle|addAll|swap)");
-  private static final Pattern READS_PROPERTY =
-      Pattern.compile(
-          "java.lang.(System.getPropert(y|ies)|Integer.getInteger|Long.getLong|Boolean.getBoolean)");
-  private static final Pattern LOGS =
-      Pattern.compile(
-          "java.io.PrintStream.print.*|.*Logger.(log|trace|debug|fine|info|warn|warning|error|severe)");
-  private static final Pattern FORMATS = Pattern.compile("java.lang.String.format(ted)?");
-  private static final Set<String> RETURNS_PART =
-      Set.of(
-          "get",
-          "computeIfAbsent",
-          "getOrDefault",
-          "getProperty",
-          "getFirst",
-          "getLast",
-          "getValue",
-          "values",
-          "entrySet",
-          "iterator",
-          "next");
-  private static final Set<String> FILLS_ARGUMENT =
-      Set.of("read", "readFully", "readNBytes", "nextBytes");
   private static final Set<Place> UNKNOWN = Set.of();
 
   private final String method;
@@ -305,45 +268,35 @@ final class MethodScanner {
     if (isOwn.test(owner, signature)) {
       arguments.forEach(current::handOn);
     }
-    if (LOGS.matcher(owner + "." + name).matches()) {
+    Callee known = new Callee(owner, name, isStatic);
+    if (known.logs()) {
       current.handOnAll();
-    } else if (FORMATS.matcher(owner + "." + name).matches()) {
+    } else if (known.formats()) {
       push(1, current.handOnAll());
       return;
     }
     push(
         size(call.typeSymbol().returnType()),
-        owner.startsWith("java.")
-            ? callJdk(owner, name, isStatic, arguments)
-            : Set.of(new Parameter(callee, -1)));
+        owner.startsWith("java.") ? callJdk(known, arguments) : Set.of(new Parameter(callee, -1)));
   }
 
   /** Records what a method of the JDK does with its arguments, and returns its result. */
-  private Set<Place> callJdk(
-      String owner, String name, boolean isStatic, List<Set<Place>> arguments) {
-    String callee = owner + "." + name;
-    boolean isVariable = callee.equals("java.lang.System.getenv");
-    if (isVariable || READS_PROPERTY.matcher(callee).matches()) {
-      Use use = isVariable ? Use.VARIABLE : Use.PROPERTY;
+  private Set<Place> callJdk(Callee callee, List<Set<Place>> arguments) {
+    Optional<Use> lookup = callee.lookup();
+    if (lookup.isPresent()) {
       if (arguments.isEmpty()) {
-        return Set.of(use);
+        return Set.of(lookup.get());
       }
-      flow(arguments.getFirst(), use);
-    } else if (callee.equals("java.lang.System.arraycopy")) {
-      change(arguments.get(2), /* isUpdate= */ false);
-    } else if (!isStatic && arguments.size() > 1 && FILLS_ARGUMENT.contains(name)) {
-      change(arguments.get(1), /* isUpdate= */ false);
-    } else if (arguments.size() == 2 && name.equals("forEach")) {
-      arguments.getLast().forEach(element -> flow(arguments.getFirst(), element));
-    } else if (MODIFIES_ARGUMENT.matcher(callee).matches()
-        || (!isStatic && owner.startsWith("java.util.") && MODIFIES.matcher(name).matches())) {
-      boolean isReset =
-          owner.contains(".atomic.") && literal.filter(Fact.Write::isZero).isPresent();
-      change(
-          arguments.getFirst(),
-          isReset || owner.endsWith("Adder") || UPDATES.matcher(name).matches());
+      flow(arguments.getFirst(), lookup.get());
     }
-    if (!isStatic && RETURNS_PART.contains(name)) {
+    if (arguments.size() == 2 && callee.name().equals("forEach")) {
+      arguments.getLast().forEach(element -> flow(arguments.getFirst(), element));
+    }
+    boolean isReset = callee.isOfAtomic() && literal.filter(Fact.Write::isZero).isPresent();
+    callee
+        .modifiedArgument(arguments.size())
+        .ifPresent(index -> change(arguments.get(index), isReset || callee.isUpdate()));
+    if (callee.returnsPart()) {
       Set<Place> whole = arguments.getFirst();
       for (Place place : whole) {
         if (place instanceof Use all) {
@@ -378,7 +331,7 @@ final class MethodScanner {
         if (target.kind() == DirectMethodHandleDesc.Kind.CONSTRUCTOR) {
           facts.add(new Fact.Instance(owner));
         } else if (owner.startsWith("java.util.") && !captured.isEmpty()) {
-          callJdk(owner, target.methodName(), isStatic, captured);
+          callJdk(new Callee(owner, target.methodName(), isStatic), captured);
         } else {
           String callee = key(owner, signature, isStatic);
           pass(captured, callee);
