@@ -8,7 +8,13 @@ import com.example.inputs.Program;
 import io.rankmesh.internal.compute.closure.ReceivedStatics.Jvm;
 import io.rankmesh.internal.compute.closure.StaticInputs.Snapshot;
 import io.rankmesh.internal.compute.graph.GraphCodec;
+import java.math.MathContext;
+import java.text.DecimalFormat;
+import java.text.SimpleDateFormat;
 import java.time.Duration;
+import java.time.format.DateTimeFormatter;
+import java.util.BitSet;
+import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -245,6 +251,29 @@ class StaticInputsTest {
     assertThat(new DataDigest(type -> false, /* hasSecrets= */ false).of(value))
         .hasValue(-5027029692655018934L);
   }
+
+  @Test
+  void keepsTheRecordedDigestsOfFormatsAndObjects() {
+    DataDigest data = new DataDigest(type -> type == Settings.class, /* hasSecrets= */ false);
+    List<Object> formats =
+        List.of(
+            new Date(5),
+            BitSet.valueOf(new long[] {5}),
+            new MathContext(5),
+            DateTimeFormatter.ofPattern("yyyy-MM-dd"),
+            new SimpleDateFormat("yyyy-MM-dd"),
+            new DecimalFormat("0.00"));
+    Settings settings = new Settings(/* rate= */ 5, /* calls= */ 7);
+
+    assertThat(
+            List.of(
+                data.of(formats).orElseThrow(),
+                data.of(settings).orElseThrow(),
+                data.ofFields(settings, Set.of("rate"))))
+        .containsExactly(-5129242807509288460L, -4195455180157572389L, -7494642078046848656L);
+  }
+
+  private record Settings(int rate, int calls) {}
 
   @Test
   void givesARankTheValueOfEachCall() throws InterruptedException {
