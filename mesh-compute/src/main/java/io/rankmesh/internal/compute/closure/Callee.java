@@ -6,7 +6,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** A method of the JDK or of a logger. Its code is not scanned, so its name tells what it does. */
+/** Classifies a called method of the JDK or of a logger by its name, without reading its code. */
 record Callee(String owner, String name, boolean isStatic) {
   /** The methods of the JDK's collections and atomics that modify their receiver. */
   private static final Pattern MODIFIES =
@@ -54,14 +54,14 @@ record Callee(String owner, String name, boolean isStatic) {
     return FORMATS.matcher(toString()).matches();
   }
 
-  /** Returns whether it reads an environment variable or a system property, if either. */
+  /** Returns whether the method reads an environment variable or a property; empty if neither. */
   Optional<Use> lookup() {
     return toString().equals("java.lang.System.getenv")
         ? Optional.of(Use.VARIABLE)
         : Optional.of(Use.PROPERTY).filter(_ -> READS_PROPERTY.matcher(toString()).matches());
   }
 
-  /** Returns the index of the argument that it modifies, where a receiver is the first. */
+  /** Returns the index of the argument that the method modifies. The receiver has the index 0. */
   OptionalInt modifiedArgument(int arguments) {
     if (toString().equals("java.lang.System.arraycopy")) {
       return OptionalInt.of(2);
@@ -76,7 +76,7 @@ record Callee(String owner, String name, boolean isStatic) {
         : OptionalInt.empty();
   }
 
-  /** Returns whether its modification counts, caches or evicts, and sets no new value. */
+  /** Returns whether the method updates a counter or a cache, as {@code merge} does. */
   boolean isUpdate() {
     return owner.endsWith("Adder") || UPDATES.matcher(name).matches();
   }
