@@ -1,6 +1,6 @@
 # The documentation as a site. scripts/site builds it.
 site_name: Rankmesh
-site_description: Ranked worlds of processes for Akka
+site_description: Sharded services and parallel jobs on Akka
 # The script puts the Javadoc and Mermaid there. The pages come from hooks.py.
 docs_dir: ../../target/site-assets
 site_dir: ../../target/site
@@ -57,20 +57,19 @@ nav:
           - docs/how-to/diagnose.md
           - docs/how-to/operate.md
   - Explanations:
+      - docs/explanation/alternatives.md
       - docs/explanation/services.md
       - docs/explanation/message-path.md
       - docs/explanation/failures.md
       - docs/explanation/architecture.md
       - SECURITY.md
   - Reference:
-      - docs/reference/choosing.md
       - docs/reference/concepts.md
       - docs/reference/guarantees.md
       - docs/reference/limitations.md
       - docs/reference/performance.md
       - In detail:
           - docs/reference/services.md
-          - docs/reference/embedding.md
           - docs/reference/jobs.md
           - docs/reference/operations.md
           - docs/reference/values.md
