@@ -3,67 +3,55 @@ package com.example;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Join;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.compute.Compute;
 import io.rankmesh.testing.Documentation;
+import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.testkit.MeshTest;
-import io.rankmesh.testkit.TestMesh;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/**
- * The README shows {@link Greeter}, {@link Sum} and {@link GreeterTest}. RunIT runs its cluster.
- */
-@MeshTest
+/** The samples of the README. GreeterIT runs its project, and HostileSiteIT its job. */
 class ReadmeTest {
-  private static final String CLUSTER_NODE =
-      """
-      include required(classpath("long-timeouts.conf"))
-      akka.actor.provider = cluster
-      akka.actor.testkit.typed.default-timeout = 2m
-      akka.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
-      """;
+  private static final Path PROJECT = Path.of("greeter/src");
 
   @Test
-  void showsTheCodeThatIsTested() {
-    Path sources = Path.of("src/test/java/com/example");
-
-    Documentation.assertJavaIsPartOf(
-        "README.md",
-        sources.resolve("Greeter.java"),
-        sources.resolve("Sum.java"),
-        sources.resolve("GreeterTest.java"));
+  void showsTheExamplesInFull() throws IOException {
+    assertThat(Documentation.blocks("README.md", "java"))
+        .containsExactly(
+            Files.readString(PROJECT.resolve("main/java/com/example/Greeter.java")),
+            Files.readString(PROJECT.resolve("test/java/com/example/GreeterTest.java")),
+            Files.readString(Path.of("sum/Sum.java")));
+    assertThat(Documentation.blocks("README.md", "hocon"))
+        .containsExactly(
+            Files.readString(PROJECT.resolve("main/resources/application.conf")),
+            Files.readString(PROJECT.resolve("main/resources/bootstrap.conf")));
   }
 
   @Test
-  void anApplicationThatHasTheRolesGreetsFromEveryRank() {
-    String roles = "akka.cluster.roles = [mesh-system, mesh-host]";
-    assertThat(Path.of("../README.md")).content().contains(roles);
-    ActorTestKit application =
-        ActorTestKit.create(ConfigFactory.load(ConfigFactory.parseString(CLUSTER_NODE + roles)));
+  void anApplicationWithItsSettingsGreetsFromEveryRank() {
+    String settings = Documentation.blocks("README.md", "hocon").getFirst();
+    Config config =
+        ConfigFactory.parseString(
+            """
+            include required(classpath("long-timeouts.conf"))
+            akka.actor.testkit.typed.default-timeout = 2m
+            """
+                + settings.replace("2551", Integer.toString(ReservedPorts.next())));
+    ActorTestKit application = ActorTestKit.create("greeter", ConfigFactory.load(config));
     try {
-      Cluster cluster = Cluster.get(application.system());
-      cluster.manager().tell(Join.create(cluster.selfMember().address()));
+      var greetings =
+          Greeter.init(application.system())
+              .ask(String.class, replyTo -> new Greeter.Greet("Ann", replyTo));
 
-      var replies = Waiting.get(Greeter.greetAll(Greeter.init(application.system())));
-
-      assertThat(replies.valuesOrThrow().values())
-          .hasSize(4)
-          .startsWith("Hello Ann from rank 0")
-          .endsWith("Hello Ann from rank 3");
+      assertThat(Waiting.get(greetings.gather()).valuesOrThrow().values())
+          .containsExactly(
+              "Hello Ann from rank 0", "Hello Ann from rank 1", "Hello Ann from rank 2");
     } finally {
       application.system().terminate();
       Waiting.get(application.system().getWhenTerminated());
     }
-  }
-
-  @Test
-  void everyRankOfTheJobGetsTheSum(TestMesh mesh) {
-    Compute compute = Compute.on(mesh.world("host=2,slot=2"));
-
-    assertThat(Waiting.get(compute.run(Sum::addRanks)).values()).containsExactly(6, 6, 6, 6);
   }
 }

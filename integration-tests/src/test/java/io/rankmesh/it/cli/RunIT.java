@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.TlsKeys;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.cli.MainInThisJvm;
 import io.rankmesh.it.Client;
 import io.rankmesh.it.RunningMesh;
 import io.rankmesh.it.consumer.GreetingProgram;
 import io.rankmesh.it.deployment.ConsumerProject;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
-import io.rankmesh.testing.Documentation;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
@@ -73,42 +71,6 @@ class RunIT {
       assertThat(program.awaitExit()).isEqualTo(1);
       assertThat(program.stderr().text()).contains("VM option 'Absent'");
     }
-  }
-
-  @Test
-  @Tag("nightly")
-  void runsTheClusterOfTheReadmeWithTls() throws IOException {
-    MainInThisJvm.run("tls", "new", directory.resolve("keys").toString()).succeeds();
-    Files.writeString(
-        directory.resolve("Sum.java"), Documentation.blocks("README.md", "java").get(1));
-    List<String> commands =
-        Documentation.blocks("README.md", "sh")
-            .get(1)
-            .lines()
-            .map(line -> line.replaceAll("^[.]/mesh | +#.*", ""))
-            .toList();
-
-    try (Program system = start(commands.get(0) + " --port=0", "")) {
-      String seed = RunningMesh.addressOf("system", system).replaceFirst(".*@", "");
-      try (Program one = start(commands.get(1), seed);
-          Program other = start(commands.get(2), seed);
-          Program job = start(commands.get(3), seed)) {
-        RunningMesh.addressOf("host", one);
-        RunningMesh.addressOf("host", other);
-
-        assertThat(job.awaitExit()).isZero();
-        assertThat(job.stdout().lines()).contains("[6, 6, 6, 6]");
-      }
-    }
-  }
-
-  /** Starts a command of the README with the seed, source file and keys of the test. */
-  private Program start(String command, String seed) {
-    return Program.mesh(
-        Stream.of(command.replaceFirst("\\w+", "$0 --tls keys").split(" "))
-            .map(word -> word.replace("127.0.0.1:25520", seed))
-            .map(word -> word.matches("keys|Sum.java") ? directory.resolve(word).toString() : word)
-            .toArray(String[]::new));
   }
 
   @Test

@@ -21,7 +21,7 @@ class HostileSiteIT {
   void runsTheClusterOfTheReadme() throws IOException {
     try (Site site = new Site("head", "h1", "h2", "login")) {
       Files.writeString(
-          site.home().resolve("Sum.java"), Documentation.blocks("README.md", "java").get(1));
+          site.home().resolve("Sum.java"), Documentation.blocks("README.md", "java").getLast());
       String seed = " --seed " + site.addressOf("head") + ":25520";
       Files.writeString(site.home().resolve("data"), "42\n");
       site.run("head", "mesh version"); // creates the class data archive
