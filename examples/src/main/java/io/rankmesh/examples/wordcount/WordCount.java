@@ -14,11 +14,11 @@ import io.rankmesh.examples.wordcount.WordCounter.Share;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.ValueMesh;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.function.ToLongFunction;
@@ -31,11 +31,11 @@ import picocli.CommandLine.Parameters;
 /** Counts the words in text files. Each rank counts its share of the files. */
 @CommandLine.Command(
     name = "word-count",
-    description = "Counts the words in text files, like `wc -w` in the C locale.",
+    description = "Counts the words in a file, or in the .md and .txt files of a directory.",
     showDefaultValues = true)
 public final class WordCount implements Callable<Integer> {
   private static final Duration COUNT_TIMEOUT = Duration.ofHours(24);
-  private static final int TOP = 10;
+  private static final int TOP = 5;
 
   @Parameters(paramLabel = "PATH", description = "A file or directory that all hosts can read.")
   private Path path;
@@ -67,9 +67,7 @@ public final class WordCount implements Callable<Integer> {
       List<RankResult> procs,
       List<Word> top,
       long files,
-      long bytes,
-      long skippedBinary,
-      long skippedSpecial,
+      long skipped,
       long liveMs,
       long jobMs) {}
 
@@ -132,13 +130,9 @@ public final class WordCount implements Callable<Integer> {
         IntStream.range(0, shape.size())
             .mapToObj(rank -> rankResult(world, rank, shares.get(rank)))
             .toList(),
-        counts.top(TOP).stream()
-            .map(top -> new Word(decoded(top.getKey()), top.getValue()))
-            .toList(),
+        counts.top(TOP).stream().map(top -> new Word(top.getKey(), top.getValue())).toList(),
         sum(shares, Share::files),
-        sum(shares, Share::bytes),
-        sum(shares, Share::skippedBinary),
-        sum(shares, Share::skippedSpecial),
+        sum(shares, Share::skipped),
         Duration.ofNanos(live - start).toMillis(),
         Duration.ofNanos(end - live).toMillis());
   }
@@ -158,38 +152,27 @@ public final class WordCount implements Callable<Integer> {
     return shares.values().stream().mapToLong(number).sum();
   }
 
-  /** Decodes a word, which holds one byte per char. Nearly all text is UTF-8. */
-  private static String decoded(String word) {
-    return new String(word.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+  private static String text(Result result) {
+    StringBuilder text = new StringBuilder("Each rank has counted its share of the documents:\n");
+    text.append("  RANK      PID  FILES      WORDS\n");
+    for (RankResult rank : result.procs()) {
+      text.append(line("  %4d %8d %6d %,10d", rank.rank(), rank.pid(), rank.files(), rank.words()));
+    }
+    text.append(line("   all %15d %,10d", result.files(), result.words()));
+    if (result.skipped() > 0) {
+      text.append(
+          line("Files that were skipped, because they are not in UTF-8: %d", result.skipped()));
+    }
+    if (result.files() == 0) {
+      return text
+          + "No document was found. Name a text file, or a directory with .md or .txt files.";
+    }
+    text.append(line("The most frequent of %,d different words:", result.distinct()));
+    result.top().forEach(top -> text.append(line("  %,10d  %s", top.count(), top.word())));
+    return text.toString().stripTrailing();
   }
 
-  private static String text(Result result) {
-    StringBuilder text = new StringBuilder("\nRANK  PROC            PID  FILES      WORDS\n");
-    for (RankResult rank : result.procs()) {
-      text.append(
-          "%4d  %-12s %6d %6d %10d%n"
-              .formatted(rank.rank(), rank.proc(), rank.pid(), rank.files(), rank.words()));
-    }
-    text.append("\n     COUNT  WORD\n");
-    result.top().forEach(top -> text.append("%10d  %s%n".formatted(top.count(), top.word())));
-    return text.append(
-            """
-
-            text files: %d, bytes: %d; skipped binary files: %d, links and special files: %d
-            live %.2f s, job %.2f s
-            RESULT words=%d distinct=%d ranks=%d hosts=%d\
-            """
-                .formatted(
-                    result.files(),
-                    result.bytes(),
-                    result.skippedBinary(),
-                    result.skippedSpecial(),
-                    result.liveMs() / 1000.0,
-                    result.jobMs() / 1000.0,
-                    result.words(),
-                    result.distinct(),
-                    result.ranks(),
-                    result.hosts()))
-        .toString();
+  private static String line(String format, Object... values) {
+    return String.format(Locale.ROOT, format + "\n", values);
   }
 }

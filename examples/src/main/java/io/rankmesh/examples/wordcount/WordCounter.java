@@ -8,8 +8,10 @@ import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.Reader;
 import java.net.URI;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -18,10 +20,10 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.stream.IntStream;
 
 /**
  * Counts the words of its rank's share of the files. Fails if it can't read a file.
@@ -35,21 +37,20 @@ final class WordCounter {
   /** Directories of Git and of Maven's output. */
   private static final List<String> SKIPPED = List.of(".git", "target");
 
-  private static final int BUFFER_BYTES = 256 * 1024;
+  /** The files of a directory that count. In source code, keywords would be the most frequent. */
+  private static final List<String> DOCUMENTS = List.of(".md", ".txt");
 
-  /** A file with a NUL among its first bytes is not text. */
-  private static final int PROBE_BYTES = 8192;
+  private static final int BUFFER_CHARS = 256 * 1024;
 
   private final Path root;
   private final ActorRef<Command> self;
   private final Queue<Path> files = new ArrayDeque<>();
   private final WordCounts counts = new WordCounts();
-  private final byte[] buffer = new byte[BUFFER_BYTES];
-  private Optional<InputStream> open = Optional.empty();
-  private int textFiles;
-  private long bytes;
-  private int skippedBinary;
-  private int skippedSpecial;
+  private final CharBuffer buffer = CharBuffer.allocate(BUFFER_CHARS);
+  private Optional<Reader> open = Optional.empty();
+  private WordCounts ofFile = new WordCounts();
+  private int countedFiles;
+  private int skippedFiles;
 
   /**
    * @param root file or directory, as a URI, because its name may not be valid text
@@ -68,14 +69,9 @@ final class WordCounter {
    * The result of one rank.
    *
    * @param counts the number of occurrences of each word
+   * @param skipped the number of files that are not in UTF-8
    */
-  record Share(
-      Map<String, Long> counts,
-      int files,
-      long bytes,
-      long words,
-      int skippedBinary,
-      int skippedSpecial)
+  record Share(Map<String, Long> counts, int files, long words, int skipped)
       implements MeshSerializable {}
 
   private WordCounter(Path root, ActorRef<Command> self) {
@@ -120,13 +116,11 @@ final class WordCounter {
 
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-            if (Math.floorMod(file.toString().hashCode(), where.worldSize()) != where.rank()) {
-              return FileVisitResult.CONTINUE;
-            }
-            if (attributes.isRegularFile()) {
+            String name = file.toString().toLowerCase(Locale.ROOT);
+            boolean isDocument = file.equals(root) || DOCUMENTS.stream().anyMatch(name::endsWith);
+            boolean isMine = Math.floorMod(name.hashCode(), where.worldSize()) == where.rank();
+            if (isDocument && isMine && attributes.isRegularFile()) {
               files.add(file);
-            } else {
-              skippedSpecial++;
             }
             return FileVisitResult.CONTINUE;
           }
@@ -136,43 +130,33 @@ final class WordCounter {
 
   private Behavior<Command> onReadNext(ActorRef<Share> replyTo) throws IOException {
     if (files.isEmpty()) {
-      replyTo.tell(
-          new Share(
-              counts.byWord(), textFiles, bytes, counts.total(), skippedBinary, skippedSpecial));
+      replyTo.tell(new Share(counts.byWord(), countedFiles, counts.total(), skippedFiles));
       return Behaviors.same();
     }
-    boolean isStart = open.isEmpty();
-    if (isStart) {
-      try {
-        open = Optional.of(Files.newInputStream(files.element()));
-      } catch (NoSuchFileException deleted) {
-        files.remove();
-        self.tell(new ReadNext(replyTo));
-        return Behaviors.same();
+    try {
+      if (open.isEmpty()) {
+        open = Optional.of(Files.newBufferedReader(files.element()));
       }
-    }
-    int length = open.get().readNBytes(buffer, 0, buffer.length);
-    if (isStart && !files.element().equals(root) && isBinary(length)) {
-      skippedBinary++;
-      finishFile();
-    } else {
-      counts.read(buffer, length);
-      bytes += length;
-      if (length < buffer.length) {
-        textFiles++;
+      if (open.get().read(buffer.clear()) >= 0) {
+        ofFile.read(buffer.flip());
+      } else {
+        ofFile.endWord();
+        ofFile.byWord().forEach(counts::add);
+        countedFiles++;
         finishFile();
       }
+    } catch (NoSuchFileException deleted) {
+      finishFile();
+    } catch (CharacterCodingException notUtf8) {
+      skippedFiles++;
+      finishFile();
     }
     self.tell(new ReadNext(replyTo));
     return Behaviors.same();
   }
 
-  private boolean isBinary(int length) {
-    return IntStream.range(0, Math.min(length, PROBE_BYTES)).anyMatch(i -> buffer[i] == 0);
-  }
-
   private void finishFile() throws IOException {
-    counts.endWord();
+    ofFile = new WordCounts();
     files.remove();
     closeFile();
   }

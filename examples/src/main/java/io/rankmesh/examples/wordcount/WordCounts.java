@@ -1,54 +1,55 @@
 package io.rankmesh.examples.wordcount;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * The number of occurrences of each word. Words are separated as by {@code wc -w} in the C locale:
- * a word contains at least one printable ASCII character.
- *
- * <p>Each char of a word holds one byte of the text. A word of more than 100 bytes is abbreviated.
+ * The number of occurrences of each word, in lower case. A word consists of up to 100 letters, and
+ * may have apostrophes between them.
  */
 final class WordCounts {
-  private static final int MAX_WORD_BYTES = 100;
+  private static final int LONGEST_WORD = 100;
 
   private final Map<String, Long> counts = new HashMap<>();
-  private final byte[] word = new byte[MAX_WORD_BYTES];
-  private long wordBytes;
+  private final StringBuilder word = new StringBuilder();
   private long total;
-  private int hash;
-  private boolean hasPrintable;
+  private char previous;
 
   /** Counts the words in one chunk of a text. */
-  void read(byte[] text, int length) {
-    for (int i = 0; i < length; i++) {
-      byte next = text[i];
-      if (next == ' ' || (next >= '\t' && next <= '\r')) {
-        endWord();
-      } else {
-        if (wordBytes < word.length) {
-          word[(int) wordBytes] = next;
-        }
-        wordBytes++;
-        hash = 31 * hash + next;
-        hasPrintable |= next > ' ' && next <= '~';
+  void read(CharSequence text) {
+    for (int i = 0; i < text.length(); i++) {
+      char next = text.charAt(i);
+      if (!Character.isHighSurrogate(next)) {
+        read(Character.isLowSurrogate(next) ? Character.toCodePoint(previous, next) : next);
       }
+      previous = next;
+    }
+  }
+
+  private void read(int character) {
+    boolean isApostrophe = character == '\'' || character == '’';
+    boolean isMark =
+        Character.getType(character) == Character.NON_SPACING_MARK
+            || Character.getType(character) == Character.COMBINING_SPACING_MARK;
+    boolean continues = (isApostrophe || isMark) && !word.isEmpty();
+    if (!Character.isLetter(character) && !continues) {
+      endWord();
+    } else if (word.length() <= LONGEST_WORD) {
+      word.appendCodePoint(isApostrophe ? '\'' : Character.toLowerCase(character));
     }
   }
 
   /** Counts the last word of a text. */
   void endWord() {
-    if (hasPrintable) {
-      int length = (int) Math.min(wordBytes, word.length);
-      String text = new String(word, 0, length, StandardCharsets.ISO_8859_1);
-      add(wordBytes > length ? text + "..." + wordBytes + "-" + hash : text, 1);
+    if (!word.isEmpty() && word.length() <= LONGEST_WORD) {
+      while (word.charAt(word.length() - 1) == '\'') {
+        word.setLength(word.length() - 1);
+      }
+      add(word.toString(), 1);
     }
-    wordBytes = 0;
-    hash = 0;
-    hasPrintable = false;
+    word.setLength(0);
   }
 
   void add(String text, long count) {
@@ -69,7 +70,7 @@ final class WordCounts {
     return Collections.unmodifiableMap(counts);
   }
 
-  /** Returns the most frequent words. Words with equal counts are sorted by their bytes. */
+  /** Returns the most frequent words. Words with equal counts are in alphabetical order. */
   List<Map.Entry<String, Long>> top(int number) {
     long[] ascending = counts.values().stream().mapToLong(count -> count).sorted().toArray();
     long least = number < ascending.length ? ascending[ascending.length - 1 - number] : 0;

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The complete demo with real files and real processes. */
 @Tag("ecosystem")
 class DemoIT {
-  /** {@code rank proc pid files words}. */
+  /** {@code rank pid files words}. */
   private static final Pattern ROW =
-      Pattern.compile("^ *(\\d+)  (wordcount\\[\\d+]) +(\\d+) +(\\d+) +(\\d+)$", Pattern.MULTILINE);
+      Pattern.compile("^ *(\\d+) +(\\d+) +(\\d+) +([\\d,]+)$", Pattern.MULTILINE);
 
   @TempDir Path directory;
 
@@ -31,15 +31,9 @@ class DemoIT {
       assertThat(demo.awaitExit()).isZero();
 
       assertThat(demo.left()).isEmpty();
-      assertThat(demo.stdout().lines())
-          .last()
-          .isEqualTo(
-              "RESULT words=%d distinct=%d ranks=%d hosts=2"
-                  .formatted(corpus.words(), corpus.distinct(), ranks));
-      assertThat(demo.stdout().text())
-          .contains("text files: " + corpus.files() + ",")
-          .contains("skipped binary files: 1, links and special files: 5")
-          .containsPattern("live \\d+\\.\\d\\d s, job .* s");
+      assertThat(demo.stdout().text().replace(",", ""))
+          .containsPattern("all +%d +%d\n".formatted(corpus.files(), corpus.words()))
+          .contains("not in UTF-8: 1\n", "of %d different words".formatted(corpus.distinct()));
       assertRanksWereProcesses(demo, corpus, ranks);
     }
   }
@@ -50,12 +44,11 @@ class DemoIT {
     assertThat(rows).hasSize(ranks);
     for (int rank = 0; rank < ranks; rank++) {
       assertThat(rows.get(rank).group(1)).isEqualTo(Integer.toString(rank));
-      assertThat(rows.get(rank).group(2)).isEqualTo("wordcount[" + rank + "]");
     }
-    assertThat(rows.stream().map(row -> row.group(3)).distinct()).as("one JVM per host").hasSize(2);
-    assertThat(rows.stream().mapToLong(row -> Long.parseLong(row.group(4))).sum())
+    assertThat(rows.stream().map(row -> row.group(2)).distinct()).as("one JVM per host").hasSize(2);
+    assertThat(rows.stream().mapToLong(row -> Long.parseLong(row.group(3))).sum())
         .isEqualTo(corpus.files());
-    assertThat(rows.stream().mapToLong(row -> Long.parseLong(row.group(5))).sum())
+    assertThat(rows.stream().mapToLong(row -> Long.parseLong(row.group(4).replace(",", ""))).sum())
         .isEqualTo(corpus.words());
   }
 

@@ -18,39 +18,36 @@ final class OddCorpus {
   private static final String FILES =
       """
       mkdir -p 'sub/deeper/deepest' 'a directory' .git/objects vendored/.git .hidden-directory
-      printf 'one two  three\\tfour\\n\\nfive\\n' >plain.txt
+      printf 'One two  three\\tfour\\n\\n{five} one, 1\\n' >plain.txt
       printf 'crlf one\\r\\ncrlf two\\r\\n' >crlf.txt
-      printf 'no newline at the end' >sub/unended
-      printf 'this one neither' >sub/deeper/deepest/unended-too
+      printf 'no newline at the end' >sub/unended.md
+      printf 'this one neither' >sub/deeper/deepest/unended-too.md
       : >empty.txt
-      printf ' \\n\\t \\r\\f\\v' >only-white-space
+      printf ' \\n\\t \\r\\f\\v' >only-white-space.txt
       printf 'spaces in the name\\n' >'a directory/a file of words.txt'
-      printf 'gr\\303\\274\\303\\237e aus K\\303\\266ln\\n' >"$(printf 'K\\303\\266ln \\342\\202\\254.txt')"
+      printf 'a name with a euro\\n' >"$(printf 'K\\303\\266ln \\342\\202\\254.txt')"
       printf 'a name that is no UTF-8\\n' >"$(printf 'latin-\\351\\377.txt')"
       printf 'words \\377\\376 \\351t\\351 \\200 end\\n' >not-utf-8.txt
-      printf 'dashes\\n' >-w
-      printf 'hidden words\\n' >.hidden
-      printf 'deeply hidden words\\n' >.hidden-directory/.file
-      printf 'no\\0text\\n' >binary
-      printf 'ref: refs/heads/main\\n' >.git/HEAD
-      printf 'not to be counted\\n' >.git/objects/text
-      printf 'nor this one\\n' >vendored/.git/config
-      printf 'but this one\\n' >vendored/file
-      ln -s plain.txt link-to-a-file
+      printf 'dashes\\n' >-w.txt
+      printf 'deeply hidden words\\n' >.hidden-directory/.file.txt
+      printf 'import code;\\n' >Code.java
+      printf 'not to be counted\\n' >.git/objects/text.txt
+      printf 'nor this one\\n' >vendored/.git/config.txt
+      printf 'but this one\\n' >vendored/file.txt
+      ln -s plain.txt link-to-a-file.txt
       ln -s sub link-to-a-directory
       ln -s .. sub/link-to-a-loop
-      ln -s nowhere link-to-nothing
-      mkfifo pipe
+      ln -s nowhere link-to-nothing.txt
+      mkfifo pipe.txt
       """;
 
-  /** Finds only the text files, each through a filter. */
+  /** Finds only the documents in UTF-8, each through a filter. */
   private static final String FIND =
-      "find . -name .git -prune -o -type f ! -name binary -exec %s {} \\;";
+      "find . -name .git -prune -o -type f ! -name not-utf-8.txt ! -name Code.java -exec %s {} \\;";
 
-  /** Prints one word per line. Versions of {@code wc -w} differ for unprintable words. */
+  /** Prints one word per line. */
   private static final String WORDS =
-      FIND.formatted("sh -c 'tr -s \" \\t\\n\\v\\f\\r\" \"[\\n*]\" <\"$0\"; echo'")
-          + " | grep '[!-~]'";
+      FIND.formatted("sh -c 'tr -cs A-Za-z \"[\\n*]\" <\"$0\"; echo'") + " | tr A-Z a-z | grep .";
 
   private final Path root;
 
@@ -64,9 +61,10 @@ final class OddCorpus {
     Random random = new Random(SEED);
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < MANY_WORDS; i++) {
-      text.append('w').append(random.nextInt(MANY_WORDS)).append(i % 11 == 0 ? '\n' : ' ');
+      text.append(Integer.toString(random.nextInt(MANY_WORDS), 36))
+          .append(i % 11 == 0 ? '\n' : ' ');
     }
-    Files.writeString(root.resolve("many-words"), text);
+    Files.writeString(root.resolve("many-words.txt"), text);
     return corpus;
   }
 

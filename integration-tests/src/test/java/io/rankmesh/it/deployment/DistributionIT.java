@@ -143,7 +143,7 @@ class DistributionIT {
         """;
     try (Program second = Program.start(home, environment, List.of("sh", "-c", demo, mesh))) {
       assertThat(second.awaitExit()).isZero();
-      assertThat(second.stdout().lines()).last().asString().startsWith("RESULT words=");
+      assertThat(second.stdout().text()).contains("The most frequent of");
     }
 
     assertThat(files(home)).isEqualTo(files);

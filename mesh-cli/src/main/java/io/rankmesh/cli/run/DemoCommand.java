@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
     name = "demo",
     description = {
       "Runs the word count example on a new mesh on this machine.",
-      "Counts the words in all text files under PATH, like `wc -w` in the C locale. Skips"
-          + " symbolic links, binary files, and directories named .git or target."
+      "Counts the words in the file PATH, or in all .md and .txt files under it. Skips symbolic"
+          + " links, files that are not in UTF-8, and directories named .git or target."
     })
 public final class DemoCommand implements Callable<Integer> {
   @Parameters(
