@@ -3,6 +3,7 @@ package io.rankmesh.cli;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.internal.shell.JvmDefaults;
 import io.rankmesh.internal.shell.JvmOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ class LauncherScriptTest {
     script = assign(script, "run_flags", optionsOfRunWithoutAValue());
     script = assign(script, "jvm_variables", String.join(" ", JvmOptions.VARIABLES));
     script = assign(script, "agent", JvmOptions.AGENT_PREFIX);
+    script = assign(script, "clashes", clashes());
     if ("renew".equals(System.getProperty("commands"))) {
       Files.writeString(SCRIPT, script);
     }
@@ -40,9 +42,15 @@ class LauncherScriptTest {
         .collect(joining(" "));
   }
 
+  private static String clashes() {
+    return JvmDefaults.RULES.stream()
+        .map(rule -> String.join(",", rule.theirs()) + "/" + String.join(",", rule.ours()))
+        .collect(joining("\n  "));
+  }
+
   private static String assign(String script, String variable, String value) {
     assertThat(script).containsOnlyOnce("\n" + variable + "='");
     return script.replaceFirst(
-        "(?m)^" + variable + "='.*", Matcher.quoteReplacement(variable + "='" + value + "'"));
+        "(?m)^" + variable + "='[^']*'", Matcher.quoteReplacement(variable + "='" + value + "'"));
   }
 }

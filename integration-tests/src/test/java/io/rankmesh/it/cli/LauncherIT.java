@@ -298,6 +298,44 @@ class LauncherIT {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "-XX:AOTCache=app.aot, -Xshare:auto",
+    "-XX:AOTMode=on, -XX:SharedArchiveFile=",
+    "-XX:-UseCountedLoopSafepoints, -XX:LoopStripMiningIter=",
+    "-XX:+AggressiveHeap, -XX:+UseSerialGC"
+  })
+  void ourOptionGivesWayWhereverTheUserHasPutTheirs(String theirs, String ours) throws Exception {
+    Sandbox sandbox = Sandbox.distribution(directory);
+    sandbox.archived();
+    Path file = Files.writeString(directory.resolve("my options"), '"' + theirs + "\"\r\n");
+
+    assertThat(commandLine(sandbox, Map.of(), "run", "app")).contains(ours);
+    assertThat(
+            List.of(
+                commandLine(sandbox, Map.of(), "run", "--driver-option=" + theirs, "app"),
+                commandLine(sandbox, Map.of(), "run", "--driver-option=@" + file, "app"),
+                commandLine(sandbox, Map.of("MESH_NODE_JAVA_OPTIONS", theirs), "host"),
+                commandLine(sandbox, Map.of("JAVA_TOOL_OPTIONS", theirs), "version")))
+        .noneMatch(line -> line.contains(ours));
+  }
+
+  private static String commandLine(
+      Sandbox sandbox, Map<String, String> variables, String... arguments) {
+    try (Program program = sandbox.runWith(variables, arguments)) {
+      assertThat(program.awaitExit()).isZero();
+      return program.stdout().text();
+    }
+  }
+
+  @Test
+  void saysWhereAnOptionOfTheJvmBelongs() throws Exception {
+    try (Program program = Sandbox.distribution(directory).run("run", "-Xmx1g", "Job.java")) {
+      assertThat(program.awaitExit()).isEqualTo(2);
+      assertThat(program.stderr().text()).contains("--driver-option=-Xmx1g");
+    }
+  }
+
   @Test
   void letsTheUserKeepADriverWhoseHeapIsFull() throws Exception {
     Sandbox sandbox = Sandbox.distribution(directory);

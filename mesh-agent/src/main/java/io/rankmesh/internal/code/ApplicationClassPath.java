@@ -31,6 +31,12 @@ import java.util.stream.Stream;
  */
 public final class ApplicationClassPath {
   /**
+   * System property with the directories that are on the class path only so that a source file
+   * finds its resources. They may hold anything else too, so they are never read whole.
+   */
+  public static final String SEARCHED = "mesh.run.searched";
+
+  /**
    * An entry of a jar: {@code jar:file:/app.jar!/lib/a.jar!/}, or since Spring Boot 3.2 {@code
    * jar:nested:/app.jar/!lib/a.jar!/}.
    */
@@ -69,11 +75,22 @@ public final class ApplicationClassPath {
     return files;
   }
 
+  /**
+   * Returns the existing {@link #files} that consist of the application. That leaves out the {@link
+   * #SEARCHED} directories.
+   */
+  public List<Path> code() throws IOException {
+    List<String> searched = List.of(System.getProperty(SEARCHED, "").split(File.pathSeparator));
+    return files().stream()
+        .filter(file -> !file.isAbsolute() || !searched.contains(file.toString()))
+        .filter(Files::exists)
+        .toList();
+  }
+
   /** Returns whether a jar has the same content as one of the files. */
   synchronized boolean contains(CodeJar jar) throws IOException {
     if (hashes.isEmpty()) {
-      List<Path> existing = files().stream().filter(Files::exists).toList();
-      try (ClassPathJars own = ClassPathJars.of(ManifestClassPath.expand(existing))) {
+      try (ClassPathJars own = ClassPathJars.of(ManifestClassPath.expand(code()))) {
         hashes = Optional.of(own.jars().stream().map(CodeJar::sha256).collect(Collectors.toSet()));
       }
     }
@@ -110,13 +127,18 @@ public final class ApplicationClassPath {
             Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry -> !entry.isEmpty() || System.getProperty("jdk.module.main") == null)
                 .map(Path::of),
-            ModuleLayer.boot().configuration().modules().stream()
-                .map(ResolvedModule::reference)
-                .flatMap(module -> module.location().stream())
-                .filter(location -> location.getScheme().equals("file"))
-                .map(Path::of)
-                .sorted())
+            modulePath())
         .toList();
+  }
+
+  /** Returns the files of this JVM's modules that are not the JDK's. */
+  public static Stream<Path> modulePath() {
+    return ModuleLayer.boot().configuration().modules().stream()
+        .map(ResolvedModule::reference)
+        .flatMap(module -> module.location().stream())
+        .filter(location -> location.getScheme().equals("file"))
+        .map(Path::of)
+        .sorted();
   }
 
   private List<Path> filesOf(URLClassLoader loader) throws IOException {

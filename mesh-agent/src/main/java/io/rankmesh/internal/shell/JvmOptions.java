@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The options that reach every JVM through its environment. {@code bin/mesh} has generated copies
@@ -27,15 +28,46 @@ public final class JvmOptions {
    */
   public static final String AGENT_PREFIX =
       "-(javaagent:|agentlib:|agentpath:|Xrun|Dcom\\.sun\\.management\\."
-          + "|XX:StartFlightRecording|XX:\\+ManagementServer)";
+          + "|XX:StartFlightRecording|XX:\\+ManagementServer|XX:ArchiveClassesAtExit"
+          + "|XX:AOTCacheOutput|XX:AOTConfiguration|XX:AOTMode=record)";
 
   /** A whole option for an agent. Parts of it may be quoted. */
   private static final Pattern AGENT =
       Pattern.compile("(?<!\\S)(?=[\"']?" + AGENT_PREFIX + ")(\"[^\"]*\"|'[^']*'|[^\\s\"']+)+");
 
   private static final Pattern FILE = Pattern.compile("(?<!\\S)(?:@|-XX:VMOptionsFile=)(\\S+)");
+  private static final Pattern FILE_ARGUMENT = Pattern.compile("(?:@|-XX:VMOptionsFile=)(.+)");
+
+  /** An option, or the value that follows one. Parts of it may be quoted. */
+  private static final Pattern WORD = Pattern.compile("(?:\"[^\"]*\"|'[^']*'|[^\\s\"']+)+");
+
+  private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"|'([^']*)'");
 
   private JvmOptions() {}
+
+  /**
+   * Returns all options of a JVM, with those of each options file in its place.
+   *
+   * @param variables those that the JVM gets in addition to the environment of this one
+   * @param arguments the options on its command line
+   */
+  public static List<String> of(Map<String, String> variables, List<String> arguments) {
+    return Stream.concat(words(in(variables)), arguments.stream())
+        .flatMap(JvmOptions::orContent)
+        .flatMap(JvmOptions::orContent) // an argument file may name a VMOptionsFile
+        .toList();
+  }
+
+  private static Stream<String> orContent(String option) {
+    Matcher file = FILE_ARGUMENT.matcher(option);
+    return file.matches() ? words(content(file)) : Stream.of(option);
+  }
+
+  private static Stream<String> words(String options) {
+    return WORD.matcher(options)
+        .results()
+        .map(word -> QUOTED.matcher(word.group()).replaceAll("$1$2"));
+  }
 
   /** Returns the options of a JVM that gets these variables in addition to those of this one. */
   public static String in(Map<String, String> variables) {
@@ -47,7 +79,7 @@ public final class JvmOptions {
 
   /**
    * Returns the variables with JVM options, without the agents. An agent observes one JVM, and
-   * often listens at a fixed port.
+   * often claims a port or a file.
    *
    * @param variables the environment that a JVM would inherit
    */

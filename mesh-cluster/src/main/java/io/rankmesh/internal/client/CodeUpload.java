@@ -18,6 +18,7 @@ import io.rankmesh.internal.protocol.CodeMessage.Keepers;
 import io.rankmesh.internal.protocol.CodeMessage.Kept;
 import io.rankmesh.internal.protocol.CodeMessage.Piece;
 import io.rankmesh.internal.settings.MeshProps;
+import io.rankmesh.internal.shell.LoadOptions;
 import io.rankmesh.internal.shell.NativeText;
 import io.rankmesh.internal.shell.UserEnvironment;
 import io.rankmesh.internal.time.Timers;
@@ -121,6 +122,20 @@ public final class CodeUpload {
     WorldSpec spec = wanted;
     if (spec.environment() instanceof Environment.Jvm && spec.code().isEmpty()) {
       spec = spec.withCode(settings.code().toArray(Path[]::new));
+    }
+    if (spec.environment() instanceof Environment.Jvm jvm && !settings.code().isEmpty()) {
+      // The shipped code is that of this JVM, so it loads only with the same options.
+      List<String> options = new ArrayList<>(LoadOptions.ofThisJvm());
+      options.addAll(jvm.options());
+      spec =
+          spec.withEnvironment(
+              new Environment.Jvm(
+                  options,
+                  jvm.classPath(),
+                  jvm.debuggedRank(),
+                  jvm.variables(),
+                  jvm.files(),
+                  jvm.procsPerJvm()));
     }
     for (Path file : settings.files()) {
       spec = spec.withFile(file);

@@ -19,6 +19,10 @@ public final class Throwables {
   /** The class files of Java N have the version N + 44. */
   private static final int CLASS_VERSION_OFFSET = 44;
 
+  private static final String ADD_OPTION =
+      "; create the world with withJvmProcs(\"%1$s\"), or, for ranks in their hosts' JVMs, start"
+          + " the hosts with that option, as in MESH_NODE_JAVA_OPTIONS=%1$s";
+
   private Throwables() {}
 
   /** Returns the exception with which a future has failed, without the wrappers of its stages. */
@@ -61,7 +65,10 @@ public final class Throwables {
     return cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }
 
-  /** Returns {@code toString()}, but with Java versions instead of class file versions. */
+  /**
+   * Returns {@code toString()}, but with Java versions instead of class file versions, and with the
+   * remedy if a rank lacks a JVM option.
+   */
   public static String describe(Throwable failure) {
     if (failure instanceof UnsupportedClassVersionError) {
       Matcher newer = NEWER_CLASS.matcher(message(failure));
@@ -75,6 +82,6 @@ public final class Throwables {
                 Integer.parseInt(newer.group(2)) - CLASS_VERSION_OFFSET);
       }
     }
-    return failure.toString();
+    return failure + MissingOption.of(failure).map(ADD_OPTION::formatted).orElse("");
   }
 }

@@ -3,7 +3,9 @@ package io.rankmesh.internal.subprocess.environment;
 import io.rankmesh.internal.error.FileErrors;
 import io.rankmesh.internal.os.Processes;
 import io.rankmesh.internal.os.TemporaryFiles;
+import io.rankmesh.internal.shell.JvmDefaults;
 import io.rankmesh.internal.shell.JvmOptions;
+import io.rankmesh.internal.shell.LoadOptions;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -38,17 +40,10 @@ public record JvmCommand(
   /** Prevents a warning about Akka's use of {@code sun.misc.Unsafe}. */
   private static final String ALLOW_UNSAFE = "--sun-misc-unsafe-memory-access=allow";
 
-  private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w+GC\\b");
-  private static final Pattern OF_COLLECTOR =
-      Pattern.compile(COLLECTOR + "|-XX:(NewRatio|ParallelGCThreads)=");
-
   private static final Pattern MAX_HEAP =
       Pattern.compile("(?:-Xmx|-XX:MaxHeapSize=)(\\d+)([kKmMgGtT]?)");
   private static final Pattern MAX_PERCENTAGE =
       Pattern.compile("-XX:MaxRAMPercentage=(\\d+(?:\\.\\d+)?)");
-
-  private static final List<String> HEAP_SIZES =
-      List.of("-XX:MaxRAMPercentage=", "-XX:InitialRAMPercentage=");
 
   /**
    * Makes a JVM that can't start print the reason to stderr instead of stdout. The report of an
@@ -63,7 +58,8 @@ public record JvmCommand(
   private static final Charset NATIVE = Charset.forName(System.getProperty("sun.jnu.encoding"));
 
   /**
-   * Returns a command that runs {@code mainClass} on this JVM's own JDK.
+   * Returns a command that runs {@code mainClass} on this JVM's own JDK, with its {@link
+   * LoadOptions}.
    *
    * @param options JVM options of every proc of the mesh
    */
@@ -71,6 +67,7 @@ public record JvmCommand(
       List<Path> classPath, String mainClass, List<String> options, Optional<Path> cdsArchive) {
     List<String> all = new ArrayList<>();
     all.add(ALLOW_UNSAFE);
+    all.addAll(LoadOptions.ofThisJvm());
     all.addAll(options);
     return new JvmCommand(
         Path.of(System.getProperty("java.home")),
@@ -90,14 +87,15 @@ public record JvmCommand(
     all.add(
         String.format(
             Locale.ROOT, "-XX:InitialRAMPercentage=%.3f", Math.min(heapPercentage, 3.0 / jvms)));
-    if (options.stream().noneMatch(COLLECTOR.asPredicate())) {
-      all.addAll(
-          cores / jvms < 2
-              ? List.of("-XX:+UseSerialGC")
-              : List.of("-XX:+UseParallelGC", "-XX:ParallelGCThreads=" + cores / jvms));
-    }
-    all.addAll(options);
-    return new JvmCommand(javaHome, classPath, mainClass, all, cdsArchive);
+    all.addAll(
+        cores / jvms < 2
+            ? List.of("-XX:+UseSerialGC")
+            : List.of("-XX:+UseParallelGC", "-XX:ParallelGCThreads=" + cores / jvms));
+    return new JvmCommand(javaHome, classPath, mainClass, optionsOver(all), cdsArchive);
+  }
+
+  private List<String> optionsOver(List<String> defaults) {
+    return Stream.concat(JvmDefaults.beside(options, defaults).stream(), options.stream()).toList();
   }
 
   /**
@@ -107,8 +105,8 @@ public record JvmCommand(
    */
   public Optional<Long> chosenHeap(
       List<String> worldOptions, Map<String, String> variables, long totalBytes) {
-    String all =
-        String.join(" ", JvmOptions.in(variables), options.toString(), worldOptions.toString());
+    List<String> arguments = Stream.concat(options.stream(), worldOptions.stream()).toList();
+    String all = String.join(" ", JvmOptions.of(variables, arguments));
     return last(MAX_HEAP, all)
         .map(size ->
             Double.parseDouble(size.group(1))
@@ -124,27 +122,19 @@ public record JvmCommand(
   }
 
   /**
-   * Returns the command line with the options of a world, which override those of the mesh. If the
-   * world or the environment selects a garbage collector, that of the mesh and its tuning are
-   * omitted, because a JVM refuses two. The mesh's heap size is also omitted if the environment
-   * sets one.
+   * Returns the command line with the options of a world. Those of the mesh give way to them and to
+   * the environment's, as {@link JvmDefaults} decides.
    *
    * @param variables those that the JVM gets in addition to the environment of this one
    */
   public List<String> command(List<String> worldOptions, Map<String, String> variables) {
-    String ofVariables = JvmOptions.in(variables);
-    boolean otherCollector =
-        Stream.concat(worldOptions.stream(), Stream.of(ofVariables))
-            .anyMatch(option -> COLLECTOR.matcher(option).find());
+    List<String> defaults = new ArrayList<>();
+    cdsArchive.ifPresent(archive -> defaults.addAll(archiveOptions(archive)));
+    defaults.add(ERRORS_TO_STDERR);
     List<String> command = new ArrayList<>();
     command.add(java(javaHome));
-    cdsArchive.ifPresent(archive -> command.addAll(archiveOptions(archive)));
-    command.add(ERRORS_TO_STDERR);
-    options.stream()
-        .filter(option -> !otherCollector || !OF_COLLECTOR.matcher(option).find())
-        .filter(option ->
-            HEAP_SIZES.stream().filter(ofVariables::contains).noneMatch(option::startsWith))
-        .forEach(command::add);
+    command.addAll(
+        JvmDefaults.beside(JvmOptions.of(variables, worldOptions), optionsOver(defaults)));
     command.addAll(worldOptions);
     command.add("-cp");
     command.add(classPath);

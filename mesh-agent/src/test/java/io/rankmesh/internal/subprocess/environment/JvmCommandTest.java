@@ -6,6 +6,7 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.internal.subprocess.Children;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +15,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class JvmCommandTest {
   private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
@@ -90,6 +93,35 @@ class JvmCommandTest {
     assertThat(jvm.sizedFor(25, 2, 16).command(List.of(), variables))
         .contains("-XX:InitialRAMPercentage=1.500")
         .noneMatch(option -> option.contains("MaxRAMPercentage"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-XX:AOTCache=app.aot, -Xshare:auto",
+    "-XX:AOTCacheOutput=app.aot, -XX:SharedArchiveFile=/p.jsa",
+    "-XX:SharedArchiveFile=own.jsa, -XX:SharedArchiveFile=/p.jsa",
+    "-Xshare:on, -XX:SharedArchiveFile=/p.jsa",
+    "-Xss8m, -Xss512k",
+    "-XX:+AggressiveHeap, -XX:+UseSerialGC",
+    "-XX:+UseG1GC, -XX:+UseSerialGC"
+  })
+  void ourOptionGivesWayWhereverTheUserHasPutTheirs(
+      String theirs, String ours, @TempDir Path directory) throws IOException {
+    JvmCommand jvm =
+        new JvmCommand(
+                Path.of("/jdk"),
+                "a.jar",
+                "Main",
+                List.of("-Xss512k"),
+                Optional.of(Path.of("/p.jsa")))
+            .sizedFor(/* heapPercentage= */ 5, /* jvms= */ 4, /* cores= */ 4);
+    Path file =
+        Files.writeString(directory.resolve("my options"), "# mine\r\n\"" + theirs + "\"\r\n");
+
+    assertThat(jvm.command(List.of("-Dtext=" + theirs))).contains(ours);
+    assertThat(jvm.command(List.of(theirs))).doesNotContain(ours);
+    assertThat(jvm.command(List.of("@" + file))).doesNotContain(ours);
+    assertThat(jvm.command(List.of(), Map.of("JDK_JAVA_OPTIONS", theirs))).doesNotContain(ours);
   }
 
   @Test

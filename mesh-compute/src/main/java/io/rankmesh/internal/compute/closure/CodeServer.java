@@ -24,7 +24,6 @@ import io.rankmesh.internal.shell.NestedJars;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -376,8 +375,7 @@ public final class CodeServer implements Extension {
   private List<Path> files(ClassLoader loader) {
     NestedJars nested = new NestedJars(CodeSettings.from(system.settings().config()).cache());
     try {
-      List<Path> files = new ApplicationClassPath(loader, nested).files();
-      return files.stream().filter(Files::exists).toList();
+      return new ApplicationClassPath(loader, nested).code();
     } catch (IOException unlisted) {
       return files(loader.getParent());
     }
