@@ -1,128 +1,166 @@
 package io.rankmesh.cli.application;
 
-import io.rankmesh.internal.error.FileErrors;
+import io.rankmesh.internal.code.ApplicationClassPath;
 import io.rankmesh.internal.error.MeshCommands;
-import io.rankmesh.internal.os.TemporaryFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * A user's Java application.
- *
- * @param classPath jars and directories, without the libraries that the mesh provides
- * @param mainClass binary name of the class with the main method
- */
-public record Application(List<Path> classPath, String mainClass) {
+/** A user's Java application. */
+public final class Application {
   private static final List<BuildTool> BUILD_TOOLS = List.of(new Maven(), new Gradle());
 
-  /**
-   * System property with the private directory in which the application is built. The script
-   * bin/mesh starts one JVM to build the application and another to run it, and sets this property
-   * for both.
-   */
-  private static final String BUILD = "mesh.run.build";
-
-  /** System property with the main class of an application that has been built. */
-  private static final String MAIN = "mesh.run.main";
-
   private static final String HOW_TO_RUN_ANY_PROGRAM = "; to run any program on the ranks: ";
+
+  private final Code code;
+  private final String mainClass;
+
+  Application(Code code, String mainClass) {
+    this.code = code;
+    this.mainClass = mainClass;
+  }
 
   /**
    * Loads the application from a jar, a directory of classes, or a source file or a Maven or Gradle
    * project, which it compiles.
    *
-   * @param mainClass the class to run, if the program has several main methods
    * @throws IllegalArgumentException if the program can't be run; the message gives the reason
    */
-  public static Application of(Path path, Optional<String> mainClass) throws IOException {
-    if (System.getProperty(MAIN) != null) {
-      List<Path> all = ClassPath.ofThisJvm();
-      return new Application(all.subList(1, all.size()), System.getProperty(MAIN));
-    }
-    if (!Files.exists(path)) {
-      throw new IllegalArgumentException(
-          path
-              + " does not exist"
-              + HOW_TO_RUN_ANY_PROGRAM
-              + MeshCommands.DEFAULTS.line("run", "--", path));
-    }
-    Path location = path.toAbsolutePath().normalize();
-    Code code =
-        Files.isDirectory(location)
-            ? codeInDirectory(location)
-            : SourceFile.isOne(path) ? SourceFile.compile(path, buildDirectory()) : codeInJar(path);
-    MeshLibraries provided = MeshLibraries.ofDistribution();
-    List<Path> classPath = code.classPath().stream().filter(file -> !provided.has(file)).toList();
-    try (MainClasses classes = new MainClasses(location, code.own(), classPath)) {
-      Optional<String> named = mainClass.or(code::mainClass);
-      String main = named.isPresent() ? named.get() : classes.findOnly();
+  public static Application of(Launch launch) throws IOException {
+    Code code = Build.isDone() ? Build.result() : build(launch);
+    try (MainClasses classes = new MainClasses(launch.path().toAbsolutePath().normalize(), code)) {
+      Optional<String> named = launch.mainClass().or(code::mainClass);
+      String main = named.isPresent() ? named.get() : classes.choose();
       classes.check(main);
-      return new Application(classPath, main);
+      return new Application(code, main);
     }
-  }
-
-  private static Path buildDirectory() throws IOException {
-    String given = System.getProperty(BUILD);
-    return given == null ? TemporaryFiles.newDirectory("rankmesh-build-") : Path.of(given);
   }
 
   /**
-   * If bin/mesh has started this JVM only to build the application, writes its class path and main
-   * class to an argument file for the JVM that will run it. Returns whether the file was written.
+   * If bin/mesh has started this JVM only to build the application, does so for the JVM that will
+   * run it, and returns true. Only that JVM has the options with which the classes can be loaded.
    */
-  public boolean handOver() throws IOException {
-    boolean isBuilding = System.getProperty(BUILD) != null && System.getProperty(MAIN) == null;
-    if (isBuilding) {
-      Path file = buildDirectory().resolve("options");
-      List<String> options =
-          Stream.of("-D" + MAIN + "=" + mainClass, "-cp", ClassPath.with(classPath))
-              .map(
-                  option -> option.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n"))
-              .map(option -> '"' + option + '"')
-              .toList();
-      Charset encoding = Charset.forName(System.getProperty("sun.jnu.encoding"));
-      FileErrors.naming(file, () -> Files.write(file, options, encoding));
+  public static boolean buildIfDue(Launch launch) throws IOException {
+    if (Build.isDue()) {
+      Build.handOver(build(launch));
     }
-    return isBuilding;
+    return Build.isDue();
+  }
+
+  private static Code build(Launch launch) throws IOException {
+    Path path = launch.path();
+    if (!Files.exists(path)) {
+      throw new IllegalArgumentException(path + " does not exist" + adviceForMissing(path));
+    }
+    Code code;
+    List<Path> libraries = new ArrayList<>();
+    if (!Files.isDirectory(path) && SourceFile.isOne(launch)) {
+      code = SourceFile.compile(launch, Build.directory(), System.err::println);
+      libraries.addAll(code.libraries());
+    } else {
+      code =
+          Files.isDirectory(path)
+              ? codeInDirectory(path.toAbsolutePath().normalize())
+              : codeInJar(path);
+      libraries.addAll(code.libraries());
+      libraries.addAll(ClassPath.parse(launch.namedClassPaths(), System.err::println));
+    }
+    MeshLibraries provided = MeshLibraries.ofDistribution();
+    libraries.removeIf(file -> code.own().contains(file) || provided.has(file));
+    return new Code(
+        code.own(), libraries.stream().distinct().toList(), code.mainClass(), code.source());
+  }
+
+  private static String adviceForMissing(Path path) {
+    if (Files.exists(Path.of(path + ".java"))) {
+      return "; did you mean " + path + ".java?";
+    }
+    return path.toString().matches(".*\\.(java|jar)")
+        ? ""
+        : HOW_TO_RUN_ANY_PROGRAM + MeshCommands.DEFAULTS.line("run", "--", path);
+  }
+
+  /** Returns the jars and directories, without the libraries that the mesh provides. */
+  public List<Path> classPath() {
+    return code.classPath();
+  }
+
+  /** Returns the binary name of the class with the main method. */
+  public String mainClass() {
+    return mainClass;
+  }
+
+  /**
+   * Returns the class path of ranks on other machines. It includes the resources beside a source
+   * file, and this JVM's module path.
+   */
+  public List<Path> codeToShip() throws IOException {
+    List<Path> files = new ArrayList<>(code.own());
+    if (!code.searched().isEmpty()) {
+      Mentions program = Mentions.in(code.own().getFirst());
+      Path resources = Build.directory().resolve("resources");
+      for (Path directory : code.searched()) {
+        Resources.copy(program, directory, resources);
+      }
+      Stream.of(resources).filter(Files::exists).forEach(files::add);
+    }
+    files.addAll(code.libraries());
+    files.addAll(ApplicationClassPath.modulePath().toList());
+    return files;
   }
 
   /** Deletes what was built for this JVM, as far as possible. */
   public static void deleteBuild() {
-    if (System.getProperty(MAIN) != null) {
-      try (Stream<Path> files = Files.walk(buildDirectory())) {
-        files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
-      } catch (IOException | UncheckedIOException e) {
-        // Something else has cleaned the temporary directory.
-      }
-    }
+    Build.delete();
   }
 
   /** Throws IllegalStateException unless bin/mesh has put the application on the class path. */
   public void requireOnClassPath() throws IOException {
     for (Path entry : ClassPath.ofThisJvm()) {
-      if (Files.exists(entry) && Files.isSameFile(entry, classPath.get(0))) {
+      if (Files.exists(entry) && Files.isSameFile(entry, classPath().get(0))) {
         return;
       }
     }
     throw new IllegalStateException(
-        classPath.get(0)
+        classPath().get(0)
             + " is not on the class path of this JVM; start the command with bin/mesh");
   }
 
   /** Calls the main method on the current thread, and throws what it throws. */
   public void callMain(List<String> arguments) throws Throwable {
+    try {
+      invokeMain(arguments);
+    } catch (Throwable e) {
+      dropOwnFrames(e, Collections.newSetFromMap(new IdentityHashMap<>()));
+      throw e;
+    }
+  }
+
+  /** Makes the stack traces end at the main method, as they do under {@code java}. */
+  private static void dropOwnFrames(Throwable failure, Set<Throwable> seen) {
+    if (seen.add(failure)) {
+      failure.setStackTrace(
+          Stream.of(failure.getStackTrace())
+              .takeWhile(frame -> !frame.getClassName().equals(Application.class.getName()))
+              .toArray(StackTraceElement[]::new));
+      Stream.concat(Stream.ofNullable(failure.getCause()), Stream.of(failure.getSuppressed()))
+          .forEach(other -> dropOwnFrames(other, seen));
+    }
+  }
+
+  private void invokeMain(List<String> arguments) throws Throwable {
     Class<?> type = Class.forName(mainClass, true, ClassLoader.getSystemClassLoader());
     Method main =
         MainClasses.mainMethod(type)
@@ -132,7 +170,7 @@ public record Application(List<Path> classPath, String mainClass) {
     if (!Modifier.isStatic(main.getModifiers())) {
       Constructor<?> constructor = type.getDeclaredConstructor();
       constructor.setAccessible(true);
-      call = call.bindTo(constructor.newInstance());
+      call = call.bindTo(MethodHandles.lookup().unreflectConstructor(constructor).invoke());
     }
     if (main.getParameterCount() == 1) {
       call = call.bindTo(arguments.toArray(String[]::new));
@@ -142,7 +180,7 @@ public record Application(List<Path> classPath, String mainClass) {
 
   /** Returns a warning if the mesh has other versions of the application's libraries. */
   public Optional<String> hiddenLibraries() throws IOException {
-    return MeshLibraries.ofDistribution().warningAbout(classPath);
+    return MeshLibraries.ofDistribution().warningAbout(classPath());
   }
 
   private static Code codeInDirectory(Path directory) throws IOException {
@@ -162,6 +200,10 @@ public record Application(List<Path> classPath, String mainClass) {
   }
 
   private static ApplicationJar open(Path path) {
+    if (path.toString().endsWith(".class")) {
+      throw new IllegalArgumentException(
+          path + " is one class; name its source file, or the directory of all classes");
+    }
     try {
       return new ApplicationJar(path.toAbsolutePath().normalize());
     } catch (IllegalArgumentException e) {

@@ -13,8 +13,10 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Parses and formats class paths. */
@@ -30,22 +32,36 @@ public final class ClassPath {
    * @throws IllegalArgumentException if a file does not exist
    */
   public static List<Path> parse(List<String> texts) {
+    return entries(texts).flatMap(entry -> filesOf(entry).stream()).toList();
+  }
+
+  /** Like {@link #parse(List)}, but skips an unusable entry as {@code java} does, and warns. */
+  static List<Path> parse(List<String> texts, Consumer<String> messages) {
     List<Path> files = new ArrayList<>();
-    for (String text : texts) {
-      for (String entry : text.split(File.pathSeparator, 0)) {
-        Path path = Path.of(entry).toAbsolutePath().normalize();
-        if (path.endsWith(ALL_JARS)) {
-          files.addAll(jarsIn(requireNonNull(path.getParent())));
-        } else if (Files.isDirectory(path)) {
-          files.add(path);
-        } else if (Files.exists(path)) {
-          files.addAll(jarsOf(path));
-        } else {
-          throw new IllegalArgumentException("class path: " + path + " does not exist");
-        }
+    for (Path entry : entries(texts).toList()) {
+      try {
+        files.addAll(filesOf(entry));
+      } catch (IllegalArgumentException unusable) {
+        messages.accept("warning: " + unusable.getMessage());
       }
     }
     return files;
+  }
+
+  private static Stream<Path> entries(List<String> texts) {
+    return texts.stream()
+        .flatMap(text -> Stream.of(text.split(File.pathSeparator, 0)))
+        .map(entry -> Path.of(entry).toAbsolutePath().normalize());
+  }
+
+  private static Collection<Path> filesOf(Path entry) {
+    if (entry.endsWith(ALL_JARS)) {
+      return jarsIn(requireNonNull(entry.getParent()));
+    }
+    if (!Files.exists(entry)) {
+      throw new IllegalArgumentException("class path: " + entry + " does not exist");
+    }
+    return Files.isDirectory(entry) ? List.of(entry) : jarsOf(entry);
   }
 
   private static Set<Path> jarsOf(Path file) {
@@ -58,7 +74,7 @@ public final class ClassPath {
 
   static List<Path> jarsIn(Path directory) {
     try (Stream<Path> files = Files.list(directory)) {
-      return files.filter(file -> file.toString().endsWith(".jar")).sorted().toList();
+      return files.filter(file -> file.toString().matches("(?s).*\\.(jar|JAR)")).sorted().toList();
     } catch (IOException e) {
       throw new IllegalArgumentException("class path: can't read " + directory, e);
     }

@@ -11,9 +11,26 @@ import java.util.stream.Stream;
  * @param own those with its own classes and resources
  * @param libraries those of its dependencies
  * @param mainClass the main class that its manifest or build declares
+ * @param source what is known of the source file from which it was compiled
  */
-record Code(List<Path> own, List<Path> libraries, Optional<String> mainClass) {
+record Code(
+    List<Path> own, List<Path> libraries, Optional<String> mainClass, Optional<Source> source) {
+  /**
+   * @param classes the top-level classes of the file, in their order
+   * @param searched the directories in which the program finds resources
+   * @param modules the modules that its {@code module-info.java} requires
+   */
+  record Source(Path file, List<String> classes, List<Path> searched, List<String> modules) {}
+
+  Code(List<Path> own, List<Path> libraries, Optional<String> mainClass) {
+    this(own, libraries, mainClass, Optional.empty());
+  }
+
   List<Path> classPath() {
     return Stream.concat(own.stream(), libraries.stream()).distinct().toList();
+  }
+
+  List<Path> searched() {
+    return source.map(Source::searched).orElse(List.of());
   }
 }

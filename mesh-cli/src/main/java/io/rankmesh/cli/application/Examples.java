@@ -3,6 +3,7 @@ package io.rankmesh.cli.application;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** The example programs of the distribution. They are not on the class path of the nodes. */
 public final class Examples {
@@ -18,6 +19,8 @@ public final class Examples {
     if (!Files.isReadable(jar)) {
       throw new IllegalStateException(jar + " is missing; unpack or build the distribution again");
     }
-    return new Application(List.of(jar), "io.rankmesh.examples.wordcount.WordCount");
+    return new Application(
+        new Code(List.of(jar), List.of(), Optional.empty()),
+        "io.rankmesh.examples.wordcount.WordCount");
   }
 }

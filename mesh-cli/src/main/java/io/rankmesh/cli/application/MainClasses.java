@@ -1,18 +1,21 @@
 package io.rankmesh.cli.application;
 
+import io.rankmesh.internal.error.MissingOption;
 import io.rankmesh.internal.error.Throwables;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.classfile.ClassFile;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.net.URLClassLoader;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -21,32 +24,44 @@ import java.util.stream.Stream;
 /** Finds and checks the main class of an application, without running any of its code. */
 final class MainClasses implements AutoCloseable {
   private static final String CLASS = ".class";
-
-  /** The name and the descriptor of a main method, as entries of a constant pool. */
-  private static final List<String> MAIN_CONSTANTS =
-      List.of("\1\0\4main", "([Ljava/lang/String;)V");
+  private static final int MAJOR_VERSION_OFFSET = 6;
+  private static final List<String> MAIN_TYPES = List.of("()V", "([Ljava/lang/String;)V");
 
   private final Path application;
-  private final List<Path> own;
+  private final Code code;
   private final URLClassLoader loader;
 
   /**
    * @param application names the application in errors
-   * @param own the part of the class path to search
    */
-  MainClasses(Path application, List<Path> own, List<Path> classPath) {
+  MainClasses(Path application, Code code) {
     this.application = application;
-    this.own = own;
-    this.loader = ClassPath.loader(classPath);
+    this.code = code;
+    this.loader = ClassPath.loader(code.classPath());
   }
 
   /**
-   * Returns the only class with a main method.
+   * Returns the class that {@code java} would run of a source file, which is its first one or the
+   * one with its name. Otherwise returns the only class with a main method.
    *
    * @throws IllegalArgumentException if there are none or several
    */
-  String findOnly() throws IOException {
-    List<String> found = findAll();
+  String choose() throws IOException {
+    List<String> found = new ArrayList<>(findAll());
+    if (code.source().isPresent()) {
+      Code.Source source = code.source().get();
+      for (String name : source.classes()) {
+        String file = name.substring(name.lastIndexOf('.') + 1) + ".java";
+        boolean isPreferred =
+            name.equals(source.classes().getFirst()) || source.file().endsWith(file);
+        if (isPreferred && found.contains(name)) {
+          return name;
+        }
+      }
+      // The main method of a neighbour is that of another program.
+      found.removeIf(name ->
+          source.classes().stream().noneMatch(outer -> (name + "$").startsWith(outer + "$")));
+    }
     if (found.isEmpty()) {
       throw new IllegalArgumentException(application + ": no class has a main method");
     }
@@ -65,7 +80,17 @@ final class MainClasses implements AutoCloseable {
    */
   void check(String name) throws IOException {
     try {
-      var _ = Class.forName(name, false, loader).getMethods();
+      Class<?> type = Class.forName(name, false, loader);
+      Method main =
+          mainMethod(type)
+              .orElseThrow(() ->
+                  new IllegalArgumentException(application + ": " + name + " has no main method"));
+      if (!Modifier.isStatic(main.getModifiers()) && !canBeCreated(type)) {
+        throw new IllegalArgumentException(
+            ("%s: the main method of %s is not static, so the class needs a constructor without"
+                    + " parameters that is not private")
+                .formatted(application, name));
+      }
     } catch (ClassNotFoundException e) {
       List<String> found = findAll();
       String choice =
@@ -76,10 +101,19 @@ final class MainClasses implements AutoCloseable {
     }
   }
 
+  private static boolean canBeCreated(Class<?> type) {
+    return Stream.of(type.getDeclaredConstructors())
+        .anyMatch(it -> it.getParameterCount() == 0 && !Modifier.isPrivate(it.getModifiers()));
+  }
+
   private static String explain(LinkageError error) {
+    Optional<String> option = MissingOption.of(error);
+    if (option.isPresent()) {
+      return "can't be loaded; add --driver-option=" + option.get();
+    }
     if (error.getCause() instanceof ClassNotFoundException missing) {
-      return ("needs the class %s, which is missing; add its library to the jar, to the Class-Path"
-              + " of the manifest, or to the project's runtime dependencies")
+      return ("needs the class %s, which is missing; name its library with --class-path, or add"
+              + " it to the project's runtime dependencies")
           .formatted(missing.getMessage());
     }
     return "can't be loaded: " + Throwables.describe(error);
@@ -87,7 +121,7 @@ final class MainClasses implements AutoCloseable {
 
   private List<String> findAll() throws IOException {
     List<String> found = new ArrayList<>();
-    for (Path location : own) {
+    for (Path location : code.own()) {
       for (String file : classFilesIn(location)) {
         String name = file.substring(0, file.length() - CLASS.length()).replace('/', '.');
         if (hasMain(name, file)) {
@@ -124,7 +158,10 @@ final class MainClasses implements AutoCloseable {
    */
   static Optional<Method> mainMethod(Class<?> type) {
     boolean isAbstract = Modifier.isAbstract(type.getModifiers());
-    return Stream.concat(Stream.of(type.getMethods()), Stream.of(type.getDeclaredMethods()))
+    Stream<Method> declared =
+        Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+            .flatMap(owner -> Stream.of(owner.getDeclaredMethods()));
+    return Stream.concat(declared, Stream.of(type.getMethods()))
         .filter(method -> method.getName().equals("main") && method.getReturnType() == void.class)
         .filter(method -> !Modifier.isPrivate(method.getModifiers()))
         .filter(method -> !isAbstract || Modifier.isStatic(method.getModifiers()))
@@ -140,18 +177,22 @@ final class MainClasses implements AutoCloseable {
     } catch (ReflectiveOperationException e) {
       return false;
     } catch (LinkageError e) {
-      return mentionsMain(file);
+      return declaresMain(file);
     }
   }
 
-  /**
-   * Returns whether a class file contains the name and descriptor of a main method. This finds a
-   * main class that can't be loaded, so that the command can report why.
-   */
-  private boolean mentionsMain(String file) throws IOException {
+  /** Finds a main class that can't be loaded, so that the command can report why. */
+  private boolean declaresMain(String file) throws IOException {
     try (InputStream in = loader.getResourceAsStream(file)) {
-      String content = new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
-      return MAIN_CONSTANTS.stream().allMatch(content::contains);
+      byte[] content = in.readAllBytes();
+      // The JDK parses no class of a later version, although its methods are listed alike.
+      ByteBuffer.wrap(content)
+          .putShort(MAJOR_VERSION_OFFSET, (short) ClassFile.latestMajorVersion());
+      return ClassFile.of().parse(content).methods().stream()
+          .filter(method -> method.methodName().equalsString("main"))
+          .anyMatch(method -> MAIN_TYPES.contains(method.methodType().stringValue()));
+    } catch (IllegalArgumentException | IndexOutOfBoundsException damaged) {
+      return false;
     }
   }
 

@@ -1,79 +1,167 @@
 package io.rankmesh.cli.application;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
+
+import com.sun.source.tree.ClassTree;
+import com.sun.source.tree.CompilationUnitTree;
+import java.io.File;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import java.io.InputStream;
+import java.lang.module.ModuleDescriptor;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.spi.ToolProvider;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** An application in one Java source file. */
+/** An application that starts from a source file, by the rules of {@code java Main.java}. */
 final class SourceFile {
-  /** The oldest Java on which a host can run. */
-  private static final int OLDEST_JAVA = 25;
+  private static final int LONGEST_SHEBANG_BYTES = 512;
 
   private SourceFile() {}
 
-  static boolean isOne(Path file) {
-    return file.toString().endsWith(".java");
+  /** Returns whether {@code java} would compile the file, or its own first line says so. */
+  static boolean isOne(Launch launch) throws IOException {
+    if (launch.release().isPresent() || launch.path().toString().endsWith(".java")) {
+      return true;
+    }
+    try (InputStream in = Files.newInputStream(launch.path())) {
+      return new String(in.readNBytes(LONGEST_SHEBANG_BYTES), ISO_8859_1)
+          .matches("#!.*java .*--source(?s:.*)");
+    }
   }
 
   /**
-   * Compiles a file against the mesh's libraries, into a new subdirectory of {@code build}. The
-   * classes run on every host, unless the file needs a newer Java. The compiler prints to stderr.
+   * Compiles a file and the neighbours that it needs, into a new subdirectory of {@code build}.
    *
-   * @throws IllegalArgumentException if there is no compiler, or the file has errors
+   * @param messages receives the compiler's errors and warnings, and the command's own warnings
+   * @throws IllegalArgumentException if there is no compiler, or the program has errors
    */
-  static Code compile(Path file, Path build) throws IOException {
-    ToolProvider javac =
-        ToolProvider.findFirst("javac")
-            .orElseThrow(() ->
-                new IllegalArgumentException(
-                    file + ": this Java has no compiler; set JAVA_HOME to a JDK"));
+  static Code compile(Launch launch, Path build, Consumer<String> messages) throws IOException {
+    Path file = launch.path().toAbsolutePath().normalize();
+    if (ModuleLayer.boot().findModule("jdk.compiler").isEmpty()) {
+      throw new IllegalArgumentException(
+          launch.path() + ": this Java has no compiler; set JAVA_HOME to a JDK");
+    }
     // getOrCreateWorld compares the name of this directory, so it must be the same in each run.
     Path classes = Files.createDirectory(build.resolve("classes"));
-    String[] arguments = {
-      "-g",
-      "-parameters",
-      "-proc:none",
-      "-encoding",
-      "UTF-8",
-      "-cp",
-      ClassPath.with(List.of()),
-      "-d",
-      classes.toString(),
-      file.toString()
-    };
-    int exitCode =
-        Runtime.version().feature() > OLDEST_JAVA && compileForOldestJava(javac, arguments)
-            ? 0
-            : javac.run(System.err, System.err, arguments);
-    if (exitCode != 0 && classes.toFile().getUsableSpace() == 0) {
-      throw new IOException(classes + ": No space left on device; set TMPDIR to another directory");
+    try (Javac javac = new Javac(launch, classes)) {
+      List<SourceText> sources = new ArrayList<>(List.of(new SourceText(file, true)));
+      CompilationUnitTree syntax = javac.parse(sources.getFirst());
+      Path root = root(file, packageOf(syntax));
+      List<String> classPaths = classPaths(launch);
+      List<Path> libraries = ClassPath.parse(classPaths, messages);
+      List<Path> searched = searched(root, classPaths.isEmpty(), libraries);
+      // A script stands alone, because its directory is one of unrelated commands.
+      boolean hasNeighbours = file.toString().endsWith(".java") || !isScript(file);
+      javac.search(
+          hasNeighbours ? List.of(root) : List.of(),
+          Stream.concat(searched.stream(), libraries.stream()).toList());
+      SourceText module = new SourceText(root.resolve("module-info.java"), false);
+      if (hasNeighbours && Files.exists(module.file())) {
+        sources.add(module);
+        Optional.ofNullable(javac.parse(module).getModule())
+            .ifPresent(declared -> javac.letReadClassPath(declared.getName().toString()));
+      }
+      report(launch, javac.compile(sources), messages);
+      List<String> declared = classesOf(syntax);
+      if (declared.isEmpty()) {
+        throw new IllegalArgumentException(launch.path() + " has no class and no main method");
+      }
+      if (hasNeighbours) {
+        warnOf(new Neighbours(javac, root, searched, classes).addTo(file), messages);
+      }
+      Code.Source source = new Code.Source(file, declared, searched, dissolveModule(classes));
+      return new Code(List.of(classes), libraries, Optional.empty(), Optional.of(source));
     }
-    if (exitCode != 0) {
+  }
+
+  private static boolean isScript(Path file) throws IOException {
+    return Files.readString(file).startsWith("#!");
+  }
+
+  private static List<String> classPaths(Launch launch) {
+    return launch.namedClassPaths().isEmpty()
+        ? Stream.ofNullable(System.getenv("CLASSPATH")).filter(text -> !text.isEmpty()).toList()
+        : launch.namedClassPaths();
+  }
+
+  /** Returns the root, and the current directory, which is the default class path of java. */
+  private static List<Path> searched(Path root, boolean hasDefaultClassPath, List<Path> libraries) {
+    return Stream.of(root, hasDefaultClassPath ? Path.of("").toAbsolutePath() : root)
+        .distinct()
+        .filter(directory -> !libraries.contains(directory))
+        .filter(directory -> !directory.toString().contains(File.pathSeparator))
+        .toList();
+  }
+
+  static String packageOf(CompilationUnitTree syntax) {
+    return Objects.toString(syntax.getPackageName(), "");
+  }
+
+  /** Returns the directory of the unnamed package. A file need not lie in that of its package. */
+  private static Path root(Path file, String packageName) {
+    Path directory = requireNonNull(file.getParent());
+    Path root = directory;
+    for (String part : List.of(packageName.split("\\.")).reversed()) {
+      if (!root.endsWith(part)) {
+        return directory;
+      }
+      root = requireNonNull(root.getParent());
+    }
+    return root;
+  }
+
+  private static List<String> classesOf(CompilationUnitTree syntax) {
+    String prefix = packageOf(syntax).isEmpty() ? "" : packageOf(syntax) + ".";
+    return syntax.getTypeDecls().stream()
+        .filter(ClassTree.class::isInstance)
+        .map(type -> prefix + ((ClassTree) type).getSimpleName())
+        .toList();
+  }
+
+  private static void report(Launch launch, Javac.Result result, Consumer<String> messages) {
+    result.messages().stream()
+        .filter(message -> !String.valueOf(message.getCode()).startsWith("compiler.note.preview"))
+        .forEach(message -> messages.accept(message.toString()));
+    if (!result.isCompiled()) {
       throw new IllegalArgumentException(
-          file
-              + " can't be compiled; if it uses other libraries, create a project with `mesh new`");
+          launch.path() + " can't be compiled" + CompileAdvice.about(result.messages()));
     }
-    return new Code(List.of(classes), List.of(), Optional.empty());
+  }
+
+  private static void warnOf(List<String> broken, Consumer<String> messages) {
+    if (!broken.isEmpty()) {
+      messages.accept(
+          "warning: the program can't load these files by name, because they can't be compiled: "
+              + String.join(", ", broken));
+    }
   }
 
   /**
-   * Tries to compile for {@link #OLDEST_JAVA}, and returns whether that worked. Prints the
-   * compiler's output only on success.
+   * Turns a module into classes for a class path, which is all that ranks have. Returns the modules
+   * that it requires.
    */
-  private static boolean compileForOldestJava(ToolProvider javac, String[] arguments) {
-    StringWriter warnings = new StringWriter();
-    PrintWriter out = new PrintWriter(warnings);
-    Stream<String> all = Stream.concat(Stream.of("--release=" + OLDEST_JAVA), Stream.of(arguments));
-    boolean isCompiled = javac.run(out, out, all.toArray(String[]::new)) == 0;
-    if (isCompiled) {
-      System.err.print(warnings);
+  private static List<String> dissolveModule(Path classes) throws IOException {
+    Path file = classes.resolve("module-info.class");
+    if (Files.notExists(file)) {
+      return List.of();
     }
-    return isCompiled;
+    ModuleDescriptor module = ModuleDescriptor.read(ByteBuffer.wrap(Files.readAllBytes(file)));
+    Files.delete(file);
+    for (ModuleDescriptor.Provides provided : module.provides()) {
+      Path services = Files.createDirectories(classes.resolve("META-INF/services"));
+      Files.write(services.resolve(provided.service()), provided.providers());
+    }
+    return module.requires().stream()
+        .map(ModuleDescriptor.Requires::name)
+        .filter(name -> ModuleLayer.boot().findModule(name).isEmpty())
+        .sorted()
+        .toList();
   }
 }

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.cli.application.Application;
+import io.rankmesh.cli.application.Launch;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.HttpOptions;
 import io.rankmesh.cli.options.NodeOptions;
@@ -13,17 +14,22 @@ import io.rankmesh.cli.output.OutputOptions;
 import io.rankmesh.cli.output.OutputPrinter;
 import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.internal.settings.MissingUnits;
+import io.rankmesh.internal.shell.JvmOptions;
 import io.rankmesh.topology.Shape;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Stack;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -41,6 +47,7 @@ import picocli.CommandLine.Spec;
       "Runs a program on a mesh.",
       "%nAPP is a Java application that calls Mesh.connect(): a jar, a directory of"
           + " classes, or a .java file or a Maven or Gradle project, which is compiled first."
+          + " A source file finds its neighbours and resources as under `java`."
           + " A jar may contain its"
           + " libraries, list them in its manifest, or be a Spring Boot jar. If the mesh has"
           + " another version of a library, that is used, with a warning.",
@@ -62,7 +69,7 @@ import picocli.CommandLine.Spec;
       "%nSIGTERM, SIGHUP and Ctrl-C stop the job with one SIGTERM, and a second Ctrl-C kills it."
           + " SIGUSR1 and SIGUSR2 are forwarded.",
       "%nExamples:",
-      "  mesh run --file model.onnx Job.java",
+      "  mesh run --class-path 'lib/*' --file model.onnx Job.java",
       "  mesh run my-app.jar --epochs 8",
       "  mesh run --shape host=2,slot=4 -- python3 train.py"
     })
@@ -100,11 +107,43 @@ public final class RunCommand implements Callable<Integer> {
   private Optional<String> mainClass = Optional.empty();
 
   @Option(
+      names = {"-cp", "-classpath", "--class-path", "--classpath"},
+      paramLabel = "PATH",
+      description =
+          "Libraries of APP, for its compiler, driver and ranks: jars and directories, separated by"
+              + " ':'. 'lib/*' means all jars in lib. Repeatable. Default for a source file: the"
+              + " variable CLASSPATH.")
+  private List<String> classPaths = List.of();
+
+  @Option(
+      names = "--source",
+      paramLabel = "VERSION",
+      description = "Take APP for a source file of this version of Java, whatever its name.")
+  private Optional<Integer> release = Optional.empty();
+
+  @Option(
       names = "--driver-option",
       paramLabel = "OPTION",
       description =
-          "Option for the JVM of this command, which runs the main class of APP, such as --driver-option=-Xmx8g. Repeatable.")
+          "Option for the JVM of this command, which runs the main class of APP, such as --driver-option=-Xmx8g."
+              + " One that code needs in order to load, such as --enable-preview or --add-modules,"
+              + " also reaches the compiler and the JVM procs. Repeatable.",
+      parameterConsumer = AnyValue.class)
   private List<String> driverOptions = List.of();
+
+  /** Takes the next argument even if it is also an option of this command, as {@code -cp} is. */
+  static final class AnyValue implements IParameterConsumer {
+    @Override
+    @SuppressWarnings("JdkObsolete") // picocli's interface has a Stack
+    public void consumeParameters(Stack<String> arguments, ArgSpec option, CommandSpec command) {
+      if (arguments.isEmpty()) {
+        throw new ParameterException(command.commandLine(), "--driver-option needs a value");
+      }
+      List<String> values = new ArrayList<>(option.<List<String>>getValue());
+      values.add(arguments.pop());
+      option.setValue(values);
+    }
+  }
 
   @Option(
       names = "--debug",
@@ -172,9 +211,14 @@ public final class RunCommand implements Callable<Integer> {
     if (!isShared && node.hasAddress()) {
       throw invalid("--bind needs --seed or --discover; a new mesh listens only on loopback");
     }
-    return followsDoubleDash()
-        ? runProgram(settings, isShared)
-        : runApplication(settings, isShared);
+    try {
+      return followsDoubleDash()
+          ? runProgram(settings, isShared)
+          : runApplication(settings, isShared);
+    } catch (Exception e) {
+      Application.deleteBuild();
+      throw e;
+    }
   }
 
   /** Returns whether the program follows {@code --}. */
@@ -190,15 +234,22 @@ public final class RunCommand implements Callable<Integer> {
           "--shape, --dir, --ready and --stdin are for programs after --: "
               + MeshCommands.DEFAULTS.line("run", "--shape", "slot=4", "--", program));
     }
-    Application application = Application.of(Path.of(program), mainClass);
-    if (application.handOver()) {
+    Launch launch =
+        new Launch(
+            Path.of(program),
+            mainClass,
+            classPaths,
+            release,
+            JvmOptions.of(Map.of(), driverOptions));
+    if (Application.buildIfDue(launch)) {
       return ExitCode.OK;
     }
+    Application application = Application.of(launch);
     JobWorlds worlds = worlds(settings);
     Config ofDriver =
         ConfigFactory.parseMap(
                 Map.of(
-                    "code", texts(isShared ? application.classPath() : List.of()),
+                    "code", texts(isShared ? application.codeToShip() : List.of()),
                     "files", texts(programOptions.files()),
                     "variables", programOptions.variableSetting()))
             .atPath("mesh.client")
@@ -224,6 +275,9 @@ public final class RunCommand implements Callable<Integer> {
     }
     if (!driverOptions.isEmpty()) {
       throw invalid("--driver-option is for Java applications; a program after -- has no driver");
+    }
+    if (!classPaths.isEmpty() || release.isPresent()) {
+      throw invalid("--class-path and --source are for Java applications, which follow no --");
     }
     JobWorlds worlds = worlds(settings);
     String name = ProgramJob.worldName(program, arguments) + (isShared ? "-" + worlds.id() : "");

@@ -41,8 +41,7 @@ class ApplicationTest {
     copy(First.class);
     copy(ApplicationTest.class);
 
-    assertThat(Application.of(directory, Optional.empty()).mainClass())
-        .isEqualTo(First.class.getName());
+    assertThat(load(directory, Optional.empty()).mainClass()).isEqualTo(First.class.getName());
   }
 
   @Test
@@ -53,7 +52,7 @@ class ApplicationTest {
             directory.resolve("Job.java"),
             "class Job { io.rankmesh.Mesh mesh; public static void main(String[] args) {} }");
 
-    Application application = Application.of(file, Optional.empty());
+    Application application = load(file, Optional.empty());
 
     assertThat(application.mainClass()).isEqualTo("Job");
     assertThat(application.classPath().get(0).resolve("Job.class")).exists();
@@ -72,11 +71,10 @@ class ApplicationTest {
         "class Job { void main() {} class Helper { private void main() {} } interface Step { void main(); } }"
       })
   void findsEachMainMethodThatJavaAccepts(String source) throws IOException {
-    Code code =
-        SourceFile.compile(Files.writeString(directory.resolve("Job.java"), source), directory);
+    Path file = Files.writeString(directory.resolve("Job.java"), source);
+    Code code = SourceFile.compile(launch(file, Optional.empty()), directory, _ -> {});
 
-    assertThat(Application.of(code.classPath().getFirst(), Optional.empty()).mainClass())
-        .isEqualTo("Job");
+    assertThat(load(code.classPath().getFirst(), Optional.empty()).mainClass()).isEqualTo("Job");
   }
 
   @Test
@@ -85,9 +83,9 @@ class ApplicationTest {
     copy(Second.class);
 
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Application.of(directory, Optional.empty()))
+        .isThrownBy(() -> load(directory, Optional.empty()))
         .withMessageContainingAll("--main", First.class.getName(), Second.class.getName());
-    assertThat(Application.of(directory, Optional.of(Second.class.getName())).mainClass())
+    assertThat(load(directory, Optional.of(Second.class.getName())).mainClass())
         .isEqualTo(Second.class.getName());
   }
 
@@ -97,7 +95,7 @@ class ApplicationTest {
     copy(First.class);
 
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Application.of(directory, Optional.of("Frist")))
+        .isThrownBy(() -> load(directory, Optional.of("Frist")))
         .withMessageEndingWith(
             "there is no class Frist; choose one with --main: " + First.class.getName());
   }
@@ -122,7 +120,7 @@ class ApplicationTest {
     for (Path application : List.of(directory, jar)) {
       for (Optional<String> main : List.of(Optional.<String>empty(), Optional.of(name))) {
         assertThatIllegalArgumentException()
-            .isThrownBy(() -> Application.of(application, main))
+            .isThrownBy(() -> load(application, main))
             .withMessageContaining(message);
       }
     }
@@ -137,7 +135,7 @@ class ApplicationTest {
     Files.write(file, content);
 
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Application.of(directory, Optional.empty()))
+        .isThrownBy(() -> load(directory, Optional.empty()))
         .withMessageContaining(
             inOtherPackage(First.class.getName()) + " was compiled for Java 99; set JAVA_HOME");
   }
@@ -157,7 +155,7 @@ class ApplicationTest {
     Files.writeString(directory.resolve(wrapper), "cat >input; exit 1");
 
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Application.of(project, Optional.empty()))
+        .isThrownBy(() -> load(project, Optional.empty()))
         .withMessage(project + ": " + tool + " can't compile the project");
     assertThat(project.resolve("input")).isEmptyFile();
   }
@@ -196,7 +194,7 @@ class ApplicationTest {
     Path jar =
         jar("app.jar", Map.of("Main-Class", Second.class.getName()), Map.of("", First.class));
 
-    assertThat(Application.of(jar, Optional.empty()).mainClass()).isEqualTo(Second.class.getName());
+    assertThat(load(jar, Optional.empty()).mainClass()).isEqualTo(Second.class.getName());
   }
 
   /** A program that needs a library. */
@@ -223,7 +221,7 @@ class ApplicationTest {
             Map.of("Main-Class", Dependent.class.getName(), "Class-Path", "lib/needed.jar no.jar"),
             Map.of("", Dependent.class));
 
-    assertThat(run(Application.of(jar, Optional.empty()))).endsWith("/lib/needed.jar");
+    assertThat(run(load(jar, Optional.empty()))).endsWith("/lib/needed.jar");
     assertThat(ClassPath.parse(List.of(jar.toString())))
         .containsExactly(jar, directory.resolve("lib/needed.jar"));
   }
@@ -237,7 +235,7 @@ class ApplicationTest {
             Map.of("Main-Class", "no.Launcher", "Start-Class", Dependent.class.getName()),
             Map.of("BOOT-INF/classes/", Dependent.class, "BOOT-INF/lib/needed.jar", library));
 
-    Application application = Application.of(jar, Optional.empty());
+    Application application = load(jar, Optional.empty());
 
     assertThat(run(application)).endsWith("/needed.jar").doesNotContain(directory.toString());
     assertThat(application.classPath()).hasSize(2).doesNotContain(jar);
@@ -249,9 +247,17 @@ class ApplicationTest {
     Path text = Files.writeString(directory.resolve("app.txt"), "text");
 
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Application.of(text, Optional.empty()))
+        .isThrownBy(() -> load(text, Optional.empty()))
         .withMessageStartingWith(text + ": can't be read as a jar")
         .withMessageEndingWith("; to run any program on the ranks: mesh run -- " + text);
+  }
+
+  private static Application load(Path path, Optional<String> mainClass) throws IOException {
+    return Application.of(launch(path, mainClass));
+  }
+
+  private static Launch launch(Path path, Optional<String> mainClass) {
+    return new Launch(path, mainClass, List.of(), Optional.empty(), List.of());
   }
 
   /** Runs a program without the classes of the tests. */

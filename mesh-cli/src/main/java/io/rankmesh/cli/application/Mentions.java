@@ -1,0 +1,112 @@
+package io.rankmesh.cli.application;
+
+import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.Instruction;
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.constantpool.PoolEntry;
+import java.lang.classfile.constantpool.StringEntry;
+import java.lang.classfile.instruction.ConstantInstruction;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The names by which a program may look up classes and resources when it runs.
+ *
+ * @param classes the binary names of the classes that it refers to
+ * @param strings its string constants
+ * @param classLookups the names that it gives to {@code Class.forName} and the like
+ * @param resourceLookups the names that it gives to {@code getResource} and the like
+ */
+record Mentions(
+    Set<String> classes,
+    Set<String> strings,
+    List<String> classLookups,
+    List<Mentions.Resource> resourceLookups) {
+  /** Stands for a computed part of a name, as in the JDK's recipes for joining strings. */
+  static final String COMPUTED = "\1";
+
+  /**
+   * @param directory the package against which a relative name is resolved, as a path
+   */
+  record Resource(String directory, String name) {}
+
+  /** Reads all classes in a directory. */
+  static Mentions in(Path directory) throws IOException {
+    Mentions all =
+        new Mentions(new TreeSet<>(), new TreeSet<>(), new ArrayList<>(), new ArrayList<>());
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
+        all.add(ClassFile.of().parse(file));
+      }
+    }
+    return all;
+  }
+
+  private void add(ClassModel type) {
+    for (PoolEntry entry : type.constantPool()) {
+      if (entry instanceof StringEntry text) {
+        strings.add(text.stringValue());
+      } else if (entry instanceof ClassEntry other) {
+        classes.add(other.asInternalName().replace('/', '.'));
+      }
+    }
+    String directory = type.thisClass().asSymbol().packageName().replace('.', '/');
+    type.methods().forEach(method -> method.code().ifPresent(code -> add(code, directory)));
+  }
+
+  private void add(CodeModel code, String directory) {
+    String last = COMPUTED;
+    for (CodeElement element : code) {
+      if (element instanceof InvokeInstruction call) {
+        addLookup(call, last, directory);
+      }
+      if (element instanceof Instruction instruction) {
+        last = textOf(instruction);
+      }
+    }
+  }
+
+  private void addLookup(InvokeInstruction call, String name, String directory) {
+    switch (call.name().stringValue()) {
+      case "loadClass" -> classLookups.add(name);
+      case "forName" -> {
+        if (call.owner().name().equalsString("java/lang/Class")) {
+          classLookups.add(name);
+        }
+      }
+      case "getResource",
+          "getResourceAsStream",
+          "getResources",
+          "resources",
+          "getSystemResource",
+          "getSystemResourceAsStream",
+          "getSystemResources" ->
+          resourceLookups.add(new Resource(directory, name));
+      case "getBundle" ->
+          resourceLookups.add(new Resource("", name.replace('.', '/') + COMPUTED + ".properties"));
+      default -> {}
+    }
+  }
+
+  /** Returns what is known of the string that an instruction leaves on the stack. */
+  private static String textOf(Instruction instruction) {
+    return switch (instruction) {
+      case ConstantInstruction constant when constant.constantValue() instanceof String text ->
+          text;
+      case InvokeDynamicInstruction join when join.name().equalsString("makeConcatWithConstants") ->
+          join.bootstrapArgs().getFirst().toString();
+      default -> COMPUTED;
+    };
+  }
+}
