@@ -114,6 +114,9 @@ final class DriverClassLoader extends ClassLoader {
 
   @Override
   protected Class<?> findClass(String name) throws ClassNotFoundException {
+    if (name.startsWith("jdk.incubator.")) {
+      throw new ClassNotFoundException(name); // it works only in its module, which this JVM lacks
+    }
     byte[] bytes = classFile(name);
     return defineClass(name, bytes, 0, bytes.length);
   }
