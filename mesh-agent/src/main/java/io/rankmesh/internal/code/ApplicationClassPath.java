@@ -1,10 +1,10 @@
 package io.rankmesh.internal.code;
 
 import io.rankmesh.admin.CodeJar;
+import io.rankmesh.internal.shell.LaunchPaths;
 import io.rankmesh.internal.shell.NestedJars;
 import java.io.File;
 import java.io.IOException;
-import java.lang.module.ResolvedModule;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
@@ -30,12 +30,6 @@ import java.util.stream.Stream;
  * Spring Boot, Maven or sbt. The methods read files, and are thread-safe.
  */
 public final class ApplicationClassPath {
-  /**
-   * System property with the directories that are on the class path only so that a source file
-   * finds its resources. They may hold anything else too, so they are never read whole.
-   */
-  public static final String SEARCHED = "mesh.run.searched";
-
   /**
    * An entry of a jar: {@code jar:file:/app.jar!/lib/a.jar!/}, or since Spring Boot 3.2 {@code
    * jar:nested:/app.jar/!lib/a.jar!/}.
@@ -77,10 +71,11 @@ public final class ApplicationClassPath {
 
   /**
    * Returns the existing {@link #files} that consist of the application. That leaves out the {@link
-   * #SEARCHED} directories.
+   * LaunchPaths#SEARCHED} directories.
    */
   public List<Path> code() throws IOException {
-    List<String> searched = List.of(System.getProperty(SEARCHED, "").split(File.pathSeparator));
+    List<String> searched =
+        List.of(System.getProperty(LaunchPaths.SEARCHED, "").split(File.pathSeparator));
     return files().stream()
         .filter(file -> !file.isAbsolute() || !searched.contains(file.toString()))
         .filter(Files::exists)
@@ -127,18 +122,8 @@ public final class ApplicationClassPath {
             Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry -> !entry.isEmpty() || System.getProperty("jdk.module.main") == null)
                 .map(Path::of),
-            modulePath())
+            LaunchPaths.modulePath())
         .toList();
-  }
-
-  /** Returns the files of this JVM's modules that are not the JDK's. */
-  public static Stream<Path> modulePath() {
-    return ModuleLayer.boot().configuration().modules().stream()
-        .map(ResolvedModule::reference)
-        .flatMap(module -> module.location().stream())
-        .filter(location -> location.getScheme().equals("file"))
-        .map(Path::of)
-        .sorted();
   }
 
   private List<Path> filesOf(URLClassLoader loader) throws IOException {

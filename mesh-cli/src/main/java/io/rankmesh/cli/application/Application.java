@@ -1,7 +1,7 @@
 package io.rankmesh.cli.application;
 
-import io.rankmesh.internal.code.ApplicationClassPath;
 import io.rankmesh.internal.error.MeshCommands;
+import io.rankmesh.internal.shell.LaunchPaths;
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -117,7 +117,7 @@ public final class Application {
       Stream.of(resources).filter(Files::exists).forEach(files::add);
     }
     files.addAll(code.libraries());
-    files.addAll(ApplicationClassPath.modulePath().toList());
+    files.addAll(LaunchPaths.modulePath().toList());
     return files;
   }
 

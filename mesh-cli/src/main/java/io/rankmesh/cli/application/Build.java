@@ -1,8 +1,8 @@
 package io.rankmesh.cli.application;
 
-import io.rankmesh.internal.code.ApplicationClassPath;
 import io.rankmesh.internal.error.FileErrors;
 import io.rankmesh.internal.os.TemporaryFiles;
+import io.rankmesh.internal.shell.LaunchPaths;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,7 +55,7 @@ final class Build {
         .ifPresent(source -> {
           options.add(property(SOURCE_FILE, source.file().toString()));
           options.add(property(CLASSES, String.join(",", source.classes())));
-          options.add(property(ApplicationClassPath.SEARCHED, ClassPath.join(source.searched())));
+          options.add(property(LaunchPaths.SEARCHED, ClassPath.join(source.searched())));
           source.modules().forEach(module -> options.add("--add-modules=" + module));
         });
     options.add("-cp");
@@ -81,7 +81,7 @@ final class Build {
   /** Returns the code that was handed over to this JVM. */
   static Code result() {
     List<Path> own = paths(OWN);
-    List<Path> searched = paths(ApplicationClassPath.SEARCHED);
+    List<Path> searched = paths(LaunchPaths.SEARCHED);
     return new Code(
         own,
         ClassPath.ofThisJvm().stream().skip(1L + own.size() + searched.size()).toList(),
