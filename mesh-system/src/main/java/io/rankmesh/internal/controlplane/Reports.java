@@ -228,7 +228,7 @@ public final class Reports {
         worlds.hosts().expect(up.node());
         worlds.services().expect(up.node());
         worlds.services().moves().postpone();
-        worlds.hosts().hasVersion(up.node(), up.version());
+        worlds.hosts().hasVersion(up.node(), new AppVersion(up.version()));
       }
       case MembershipEvent.NodeLeaving leaving -> worlds.hosts().leaving(leaving.node());
       case MembershipEvent.Nodes all -> worlds.hosts().present(all.nodes(), now);

@@ -9,6 +9,7 @@ import io.rankmesh.internal.controlplane.core.service.Services;
 import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.internal.controlplane.core.state.HostVersion;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.WorldShutdown;
@@ -75,7 +76,7 @@ public record HostEvents(
   }
 
   /** Sets the version of a host. Ranks move to hosts of the newest version first. */
-  public void hasVersion(ClusterNode node, String version) {
+  public void hasVersion(ClusterNode node, HostVersion version) {
     state.hosts().hasVersion(node, version);
   }
 

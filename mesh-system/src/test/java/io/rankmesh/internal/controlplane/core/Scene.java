@@ -13,6 +13,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.WorldCache;
+import io.rankmesh.internal.controlplane.AppVersion;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
@@ -213,7 +214,7 @@ public final class Scene {
   }
 
   public void hostHasVersion(String node, String version) {
-    worlds.hosts().hasVersion(Given.node(node), version);
+    worlds.hosts().hasVersion(Given.node(node), new AppVersion(version));
   }
 
   /** Lets pool hosts announce themselves: for the first time, or to a new control plane. */

@@ -8,7 +8,6 @@ import io.rankmesh.internal.protocol.HostResources;
 import io.rankmesh.internal.protocol.service.ServiceReport;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.topology.WorldId;
-import java.lang.module.ModuleDescriptor.Version;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -35,10 +34,8 @@ public final class HostPool {
   /** Maximum number of hosts that an error lists. */
   private static final int MAX_LISTED = 20;
 
-  private static final AppVersion NO_VERSION = new AppVersion("", Version.parse("0"));
-
   private final Map<String, Entry> byNode = new HashMap<>();
-  private final Map<ClusterNode, AppVersion> versions = new HashMap<>();
+  private final Map<ClusterNode, HostVersion> versions = new HashMap<>();
   private final Map<HostNode, HostResources> resources = new HashMap<>();
   private final Map<ClusterNode, Instant> unreachable = new HashMap<>();
   private final Map<HostNode, String> faults = new LinkedHashMap<>();
@@ -51,9 +48,6 @@ public final class HostPool {
   private final Map<WorldId, Integer> usedSpares = new HashMap<>();
 
   private record Entry(HostNode host, Set<WorldId> worlds) {}
-
-  /** The version of a host as it was given, and its place in the order of versions. */
-  private record AppVersion(String text, Version order) {}
 
   /** Returns the host on the node, if any. */
   public Optional<HostNode> on(String node) {
@@ -95,24 +89,18 @@ public final class HostPool {
   }
 
   /** Sets the version of a host, which may not have announced itself yet. */
-  public void hasVersion(ClusterNode node, String version) {
-    try {
-      versions.put(node, new AppVersion(version, Version.parse(version)));
-    } catch (IllegalArgumentException e) {
-      // The app-version of an embedded host need not be a version number.
-      versions.put(node, new AppVersion(version, NO_VERSION.order));
-    }
+  public void hasVersion(ClusterNode node, HostVersion version) {
+    versions.put(node, version);
   }
 
-  /** Returns the order of hosts by version, the newest first. */
+  /** Returns the order of hosts by version: the newest first, and an unknown one last. */
   public Comparator<HostNode> newestFirst() {
-    return Comparator.comparing(
-        host -> versions.getOrDefault(host.clusterNode(), NO_VERSION).order,
-        Comparator.reverseOrder());
+    Comparator<HostVersion> order = Comparator.nullsLast(Comparator.reverseOrder());
+    return (a, b) -> order.compare(versions.get(a.clusterNode()), versions.get(b.clusterNode()));
   }
 
   public String versionOf(HostNode host) {
-    return versions.getOrDefault(host.clusterNode(), NO_VERSION).text;
+    return Optional.ofNullable(versions.get(host.clusterNode())).map(HostVersion::text).orElse("");
   }
 
   /** Returns whether the hosts that have declared services differ in their versions. */
