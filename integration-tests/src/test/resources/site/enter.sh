@@ -19,6 +19,10 @@ export JDK_JAVA_OPTIONS="$JDK_JAVA_OPTIONS -DsocksProxyHost=127.0.0.1 -DsocksPro
 export HOME="$site/home" LD_PRELOAD="$site/locks.so"
 unset XDG_CACHE_HOME XDG_STATE_HOME
 
+# Java is installed for all users. That of the tests may be in a private directory, or below /tmp.
+mount --rbind "$JAVA_HOME" "$site/java"
+export JAVA_HOME="$site/java"
+
 # /tmp is full, and TMPDIR names shared scratch space.
 mount -t tmpfs -o size=4k none /tmp
 head -c 4096 /dev/zero >/tmp/full

@@ -40,6 +40,7 @@ final class Site implements AutoCloseable {
         cp -rL "$1" mesh && rm -rf mesh/cds
         cc -shared -fPIC -o locks.so "$2"
         cp "$(dirname "$4")"/*.conf .
+        mkdir java
         chmod -R a+rX .
         mkdir -m 700 home && chown "$3" home
         """,
