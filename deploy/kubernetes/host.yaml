@@ -2,6 +2,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: mesh-host
+  labels: {rankmesh.io/update-policy: mesh-updates} # see updates.yaml
 spec:
   replicas: 3
   serviceName: mesh-host

@@ -6,6 +6,7 @@ namespace: rankmesh
 resources:
   - namespace.yaml
   - network.yaml
+  - updates.yaml
   - system.yaml
   - host.yaml
   - secrets.yaml

@@ -4,12 +4,10 @@ kind: Job
 metadata:
   name: train
 spec:
-  backoffLimit: 6
-  podReplacementPolicy: Failed # the next pod starts when this one has stopped its world
-  podFailurePolicy:
-    rules:
-      - action: Ignore # an eviction or a preemption does not count towards the backoffLimit
-        onPodConditions: [{type: DisruptionTarget, status: "True"}]
+  # A pod on a dead machine terminates for ever, and never fails. The mesh keeps two drivers from running the job at once.
+  podReplacementPolicy: TerminatingOrFailed
+  # Evictions and preemptions count too. A podFailurePolicy could leave them out, but needs podReplacementPolicy Failed.
+  backoffLimit: 20
   template:
     metadata:
       labels: {app: mesh-driver}

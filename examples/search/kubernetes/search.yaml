@@ -2,11 +2,12 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: search
+  labels: {rankmesh.io/update-policy: search-updates}
 spec:
   serviceName: search-nodes
   replicas: 3
-  # The pods must start together, because Cluster Bootstrap waits for two. An update still restarts one pod at a
-  # time, and the next only when that is ready. A pod whose replicas can't load never is.
+  # The pods must start together, because Cluster Bootstrap waits for two. With updates.yaml, an update restarts a
+  # pod only while all are ready. A pod whose replicas can't load never is.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: search}
