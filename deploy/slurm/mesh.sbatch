@@ -40,7 +40,8 @@ until why=$(curl -q -fsS --noproxy '*' -m 10 http://127.0.0.1:25580/ready 2>&1);
 done
 
 host="$(declare -f fail address); nodes='$nodes'; own=\$(address) && exec mesh host --bind \$own --seed $seed"
-SLURM_KILL_BAD_EXIT=1 srun --output=mesh-%j-%N.log bash -c "$host" &
+# With the MPI plugin of a site, all ranks of a host would inherit its one PMI rank and connection.
+SLURM_KILL_BAD_EXIT=1 srun --mpi=none --output=mesh-%j-%N.log bash -c "$host" &
 hosts=$!
 mesh run --bind "$own" --seed "$seed" --fail-fast --shape "host=$SLURM_NNODES,slot=$SLURM_CPUS_ON_NODE" -- "$@" &
 job=$!

@@ -57,4 +57,52 @@ class ProgramEnvironmentTest {
         .containsEntry("PYTHONUNBUFFERED", "")
         .doesNotContainKey("OMP_NUM_THREADS");
   }
+
+  @Test
+  @DisplayName("on a host that is a task of Slurm, each rank looks like a task of its own")
+  void ranksAreSlurmTasks() {
+    Map<String, String> ofHost = Map.of("SLURM_PROCID", "5", "SLURM_CPUS_PER_TASK", "8");
+
+    assertThat(variables(/* rank= */ 1, ofHost))
+        .containsEntry("SLURM_PROCID", "1")
+        .containsEntry("SLURM_NODEID", "0")
+        .containsEntry("SLURM_GTIDS", "0,1")
+        .containsEntry("SLURM_NTASKS", "3")
+        .containsEntry("SLURM_NPROCS", "3")
+        .containsEntry("SLURM_STEP_NUM_TASKS", "3")
+        .containsEntry("SLURM_NTASKS_PER_NODE", "2")
+        .containsEntry("SLURM_TASKS_PER_NODE", "2,1")
+        .containsEntry("SLURM_STEP_TASKS_PER_NODE", "2,1")
+        .containsEntry("SLURM_CPUS_PER_TASK", "4");
+    assertThat(variables(/* rank= */ 2, ofHost))
+        .containsEntry("SLURM_PROCID", "2")
+        .containsEntry("SLURM_LOCALID", "0")
+        .containsEntry("SLURM_NODEID", "1")
+        .containsEntry("SLURM_GTIDS", "2")
+        .containsEntry("SLURM_CPUS_PER_TASK", "8");
+  }
+
+  @Test
+  @DisplayName("hosts with equally many ranks are counted in Slurm's short form")
+  void slurmCountsRepeat() {
+    ProgramEnvironment rank =
+        new ProgramEnvironment(new Rank(5), Shape.of(6), /* localRank= */ 1, TWO_PER_HOST);
+
+    assertThat(rank.variables(Map.of("SLURM_PROCID", "0")))
+        .containsEntry("SLURM_TASKS_PER_NODE", "2(x3)")
+        .containsEntry("SLURM_LOCALID", "1")
+        .doesNotContainKey("SLURM_CPUS_PER_TASK");
+  }
+
+  @Test
+  @DisplayName("Slurm's variables are left alone outside a task, and for a world of one rank")
+  void slurmIsLeftAlone() {
+    ProgramEnvironment only =
+        new ProgramEnvironment(new Rank(0), Shape.of(1), /* localRank= */ 0, TWO_PER_HOST);
+
+    assertThat(only.variables(Map.of("SLURM_PROCID", "5")).keySet())
+        .noneMatch(name -> name.startsWith("SLURM_"));
+    assertThat(variables(/* rank= */ 1, Map.of("SLURM_JOB_ID", "7")).keySet())
+        .noneMatch(name -> name.startsWith("SLURM_"));
+  }
 }
