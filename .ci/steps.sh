@@ -2,6 +2,7 @@
 # What .ci/run and .ci/nightly share. They need a Debian machine with micromamba, and root.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+. scripts/trust-checkout.sh
 export CI=true # a missing prerequisite fails its test
 
 # shellcheck disable=SC2154 # each script names its steps before it reads this file
@@ -82,6 +83,13 @@ install_java() {
   export JAVA_HOME=$work/java/lib/jvm
   (cd "$work" && java/bin/mvn -B -q dependency:unpack -DoutputDirectory=. -Dartifact=org.apache.maven:apache-maven:$maven:tar.gz:bin)
   PATH=$work/apache-maven-$maven/bin:$JAVA_HOME/bin:$PATH
+}
+
+# Debian's Python is too old.
+install_python() {
+  python3 -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 15))' 2>/dev/null && return
+  [ -d "$work/python" ] || micromamba create -y -q -p "$work/python" -c conda-forge python=3.15
+  PATH=$work/python/bin:$PATH
 }
 
 install_netlab() {
