@@ -725,11 +725,18 @@
       </build>
     </profile>
     <profile>
-      <!-- Error Prone and NullAway check the main sources: `mvn compile -Panalysis`. -->
+      <!-- Error Prone and NullAway check the main sources: `mvn compile -Panalysis`. With scripts/lint-java, Error Prone also
+           checks the tests, apart from those that match mesh.analysis.exempt. -->
       <id>analysis</id>
       <properties>
         <enforcer.skip>true</enforcer.skip>
         <maven.resources.skip>true</maven.resources.skip>
+        <!-- ArrayRecordComponent: messages carry bytes and numbers in arrays, to avoid copies.
+             EnumOrdinal: the binary formats write a constant as its ordinal.
+             FutureReturnValueIgnored: nothing may block, so chains of futures end in a callback.
+             InvalidBlockTag: it rejects @hidden on methods, which Javadoc allows; doclint checks tags. -->
+        <mesh.analysis.plugin>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:InvalidBlockTag:OFF</mesh.analysis.plugin>
+        <mesh.analysis.exempt/>
       </properties>
       <build>
         <!-- Maven would not check classes that the plain build has already compiled. -->
@@ -743,11 +750,6 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <!-- ArrayRecordComponent: messages carry bytes and numbers in arrays, to avoid copies.
-                     EnumOrdinal: the binary formats write a constant as its ordinal.
-                     FutureReturnValueIgnored: nothing may block, so chains of futures end in a callback.
-                     InvalidBlockTag: it rejects @hidden on methods, which Javadoc allows; doclint checks tags. -->
-                <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:InvalidBlockTag:OFF -XepOpt:NullAway:AnnotatedPackages=io.rankmesh -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -762,6 +764,25 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>${mesh.analysis.plugin} -XepOpt:NullAway:AnnotatedPackages=io.rankmesh -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <!-- JUnit assigns fields, and tests pass null on purpose. -->
+                  <compilerArgs combine.children="append">
+                    <arg>${mesh.analysis.plugin} -Xep:NullAway:OFF -XepExcludedPaths:.*/(${mesh.analysis.exempt})</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
