@@ -71,7 +71,6 @@ nav:
       - In detail:
           - docs/reference/services.md
           - docs/reference/jobs.md
-          - docs/reference/operations.md
           - docs/reference/values.md
       - docs/reference/configuration.md
       - docs/reference/commands.md

@@ -23,7 +23,7 @@ class ReadmeTest {
         .containsExactly(
             Files.readString(PROJECT.resolve("main/java/com/example/Greeter.java")),
             Files.readString(PROJECT.resolve("test/java/com/example/GreeterTest.java")),
-            Files.readString(Path.of("sum/Sum.java")));
+            Files.readString(Path.of("sum/src/Sum.java")));
     assertThat(Documentation.blocks("README.md", "hocon"))
         .containsExactly(
             Files.readString(PROJECT.resolve("main/resources/application.conf")),

@@ -238,8 +238,8 @@ class SourceFileTest {
 
   @Test
   void theExampleCompiles() throws IOException {
-    assertThat(filesIn(classesOf(Path.of("../examples/pi/src/Pi.java"))))
-        .containsExactly("Pi.class");
+    assertThat(filesIn(classesOf(Path.of("../examples/sum/src/Sum.java"))))
+        .containsExactly("Sum.class");
   }
 
   private Path write(String name, String text) throws IOException {
