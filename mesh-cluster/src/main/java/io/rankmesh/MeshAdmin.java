@@ -116,7 +116,18 @@ public final class MeshAdmin {
    */
   @InternalApi
   public CompletableFuture<WorldStacks> stacks(SliceName where) {
-    return client.forCaller(() -> new Inspector(client).stacks(where));
+    return stacks(where, /* allFrames= */ false);
+  }
+
+  /**
+   * Reports like {@link #stacks(SliceName)}.
+   *
+   * @param allFrames whether stacks include the frames of the JDK, the mesh and Python's libraries
+   * @hidden
+   */
+  @InternalApi
+  public CompletableFuture<WorldStacks> stacks(SliceName where, boolean allFrames) {
+    return client.forCaller(() -> new Inspector(client).stacks(where, allFrames));
   }
 
   /**

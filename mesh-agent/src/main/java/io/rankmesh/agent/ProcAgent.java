@@ -531,7 +531,11 @@ public final class ProcAgent {
   private void onStacks(IntrospectMessage.Stacks request) {
     sendReply(
         request.replyTo(),
-        StackReader.read(context.getSystem(), setup.proc().world(), request.ranks()));
+        StackReader.read(
+            context.getSystem(),
+            setup.proc().world(),
+            request.ranks(),
+            request.allFrames().orElse(false)));
   }
 
   private void onLinks(IntrospectMessage.Links request) {

@@ -137,7 +137,8 @@ class ActorRuntimeTest {
   }
 
   private static WorldStacks stacks() {
-    return StackReader.read(kit.system(), TestProc.ID.world(), RankSet.range(3, 4));
+    return StackReader.read(
+        kit.system(), TestProc.ID.world(), RankSet.range(3, 4), /* allFrames= */ false);
   }
 
   private static List<Activity.Actor> actors() {

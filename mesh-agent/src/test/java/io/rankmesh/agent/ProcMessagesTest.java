@@ -72,7 +72,7 @@ class ProcMessagesTest {
         new ProcMessage.FindMember("trainer", Optional.empty(), "job", 0, anyone()),
         new IntrospectMessage.Query(TestProc.ID, anyone()),
         new IntrospectMessage.Links(anyone()),
-        new IntrospectMessage.Stacks(RankSet.range(0, 1), anyone()),
+        new IntrospectMessage.Stacks(RankSet.range(0, 1), Optional.empty(), anyone()),
         new IntrospectMessage.ReadUsage(anyone()),
         new MeshAgentMessage.Gspawn(
             "unknown type",

@@ -134,6 +134,20 @@ class HangingRanksTest {
   }
 
   @Test
+  void allFramesIncludeThoseOfTheJdkAndAkka() {
+    List<String> few = frames(first(Way.LOCK, Activity.Actor::blocksOthers));
+
+    WorldStacks full =
+        Waiting.get(
+            local.mesh().admin().stacks(SliceName.all(spec(Way.LOCK).id()), /* allFrames= */ true));
+
+    assertThat(few).noneMatch(frame -> frame.contains(".dispatch.Mailbox."));
+    assertThat(frames(full.activities().get(0)))
+        .anyMatch(frame -> frame.contains("Hanging.refreshCache(Hanging.java"))
+        .anyMatch(frame -> frame.contains(".dispatch.Mailbox."));
+  }
+
+  @Test
   @DisplayName("a lock that an actor has not released names this actor, which is idle")
   void namesTheActorThatForgotALock() {
     ask(spec(Way.FORGOTTEN_LOCK), Way.FORGOTTEN_LOCK, "");

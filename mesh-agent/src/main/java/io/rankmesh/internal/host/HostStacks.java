@@ -72,7 +72,10 @@ public record HostStacks(
     if (!local.isEmpty()) {
       parts.add(
           CompletableFuture.supplyAsync(
-                  () -> StackReader.read(system, request.world(), local), executor)
+                  () ->
+                      StackReader.read(
+                          system, request.world(), local, request.allFrames().orElse(false)),
+                  executor)
               .exceptionally(failure -> unreadable(request, local, failure)));
     }
     procs.stream()
@@ -113,7 +116,12 @@ public record HostStacks(
       return probe(process)
           .thenCompose(seen ->
               seen instanceof Activity.Program program && process.output().isPresent()
-                  ? PythonSampler.describe(process.pid(), program, startNanos, request.timeout())
+                  ? PythonSampler.describe(
+                      process.pid(),
+                      program,
+                      startNanos,
+                      request.timeout(),
+                      request.allFrames().orElse(false))
                   : CompletableFuture.completedFuture(List.of(seen)))
           .thenApply(activities -> report(request, process, activities))
           .exceptionally(failure -> unreadable(request, process.ranks(), failure));
@@ -121,7 +129,8 @@ public record HostStacks(
     return Background.fromAkka(
             AskPattern.<ProcMessage, WorldStacks>ask(
                 process.agent().get(),
-                replyTo -> new IntrospectMessage.Stacks(process.ranks(), replyTo),
+                replyTo ->
+                    new IntrospectMessage.Stacks(process.ranks(), request.allFrames(), replyTo),
                 request.timeout(),
                 system.scheduler()))
         .exceptionallyCompose(silence ->

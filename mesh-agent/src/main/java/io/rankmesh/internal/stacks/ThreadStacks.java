@@ -33,6 +33,18 @@ public final class ThreadStacks {
   }
 
   /**
+   * Returns the frames of a stack that has the user's code in it, and none of any other.
+   *
+   * @param allFrames whether to include those of the JDK, Akka and the mesh
+   */
+  public static List<String> frames(StackTraceElement[] all, boolean allFrames) {
+    List<String> users = frames(all);
+    return allFrames && !users.isEmpty()
+        ? visible(all).stream().map(StackTrace::format).toList()
+        : users;
+  }
+
+  /**
    * Returns a stack without the frames of hidden classes, such as those of lambdas. Their names
    * contain addresses, so the same stack would differ from one JVM to the next.
    */

@@ -24,7 +24,9 @@ public final class StacksCommand extends MeshCommand {
   @Parameters(paramLabel = "WORLD", arity = "0..1", description = Arguments.RANKS + ONLY_WORLD)
   private Optional<SliceName> where = Optional.empty();
 
-  @Option(names = "--full", description = "Print all stack frames and all activities.")
+  @Option(
+      names = "--full",
+      description = "Print all activities, and all stack frames, also those of libraries.")
   private boolean full;
 
   @Override
@@ -32,7 +34,7 @@ public final class StacksCommand extends MeshCommand {
     Mesh mesh = connection.attach();
     SliceName ranks = where.orElseGet(() -> SliceName.all(onlyWorld(mesh, false)));
     return print(
-        StacksView.of(Await.value(mesh.admin().stacks(ranks))),
+        StacksView.of(Await.value(mesh.admin().stacks(ranks, full))),
         stacks -> TextRenderer.stacks(stacks, full));
   }
 }

@@ -39,6 +39,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -149,7 +150,7 @@ public final class Inspector {
    * Returns what these ranks are doing. Asks the hosts, which do not depend on replies from actors.
    * Fails with {@link io.rankmesh.MeshException} if the world or the ranks do not exist.
    */
-  public CompletableFuture<WorldStacks> stacks(SliceName where) {
+  public CompletableFuture<WorldStacks> stacks(SliceName where, boolean allFrames) {
     return new WorldLookup(client)
         .find(where.world())
         .thenCompose(world -> {
@@ -157,7 +158,8 @@ public final class Inspector {
           return this.<String, HostMessage, WorldStacks>ask(
                   hostAgents(world.hosts().stream().map(HostInfo::node)),
                   (node, replyTo) ->
-                      new HostMessage.ReadStacks(where.world(), chosen.set(), timeout, replyTo),
+                      new HostMessage.ReadStacks(
+                          where.world(), chosen.set(), timeout, Optional.of(allFrames), replyTo),
                   timeout.multipliedBy(HOST_TO_PROC_TIMEOUT))
               .thenApply(replies -> stacks(world, chosen, replies.values()));
         });

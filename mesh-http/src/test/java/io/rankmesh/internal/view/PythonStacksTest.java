@@ -125,6 +125,16 @@ class PythonStacksTest {
   }
 
   @Test
+  void allFramesIncludeThoseOfLibraries() throws IOException {
+    run("exec python3 $0 workers");
+
+    Waiting.untilAsserted(() -> {
+      var stacks = local.mesh().admin().stacks(SliceName.all(spec.id()), /* allFrames= */ true);
+      assertThat(text(Waiting.get(stacks))).contains("at _bootstrap(threading.py:");
+    });
+  }
+
+  @Test
   @DisplayName("a suspended rank has its frames")
   void readsASuspendedRank() throws IOException {
     run("python3 $0 stop; true");

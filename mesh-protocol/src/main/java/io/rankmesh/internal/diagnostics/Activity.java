@@ -31,7 +31,8 @@ public sealed interface Activity {
    *
    * @param message type of the message that it is handling or handled last; empty before the first,
    *     for a task, and for the messages of a compute job
-   * @param frames innermost frame, then those of the user's code; empty for an idle actor
+   * @param frames innermost frame, then those of the user's code, or all on request; empty for an
+   *     idle actor
    * @param waitsFor the lock or condition that its thread waits for, and who holds the lock
    * @param lockedBy the actor that holds this lock, if known for certain
    * @param blocksOthers whether it holds a lock that other threads wait for

@@ -228,11 +228,17 @@ public sealed interface HostMessage extends ProtocolMessage {
    *
    * @param ranks the ranks to report; those on other hosts are ignored
    * @param timeout how long the host waits for replies from processes
+   * @param allFrames whether stacks include the frames of libraries; empty for no
    * @hidden
    */
   @InternalApi
   @JsonTypeName("host.read-stacks")
-  record ReadStacks(WorldId world, RankSet ranks, Duration timeout, ActorRef<WorldStacks> replyTo)
+  record ReadStacks(
+      WorldId world,
+      RankSet ranks,
+      Duration timeout,
+      Optional<Boolean> allFrames,
+      ActorRef<WorldStacks> replyTo)
       implements HostMessage {}
 
   /**

@@ -42,11 +42,13 @@ public sealed interface IntrospectMessage extends ProcMessage {
    * Requests what this proc is doing. Sent by its host; the reply is {@link WorldStacks} even if
    * actors are blocked.
    *
+   * @param allFrames whether stacks include the frames of libraries; empty for no
    * @hidden
    */
   @InternalApi
   @JsonTypeName("introspect.stacks")
-  record Stacks(RankSet ranks, ActorRef<WorldStacks> replyTo) implements IntrospectMessage {}
+  record Stacks(RankSet ranks, Optional<Boolean> allFrames, ActorRef<WorldStacks> replyTo)
+      implements IntrospectMessage {}
 
   /**
    * Requests the resource usage of a JVM proc since the previous request. Sent by its host; the

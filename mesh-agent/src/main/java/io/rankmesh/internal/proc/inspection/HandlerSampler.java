@@ -24,7 +24,7 @@ final class HandlerSampler {
    * Samples the actors' threads, and returns the stack frames of each actor seen in the user's
    * code.
    */
-  static Map<ActorThread, List<String>> frames(List<ActorThread> actors) {
+  static Map<ActorThread, List<String>> frames(List<ActorThread> actors, boolean allFrames) {
     Map<ActorThread, List<String>> frames = new HashMap<>();
     for (int round = 0; round < ROUNDS && frames.size() < actors.size(); round++) {
       LockSupport.parkNanos(round == 0 ? 0 : PAUSE_NANOS);
@@ -48,7 +48,7 @@ final class HandlerSampler {
                 ? before.isCurrent()
                 : before.source().observe().threadId() == ids[i];
         if (threads[i] != null && isSameActor) {
-          List<String> list = ThreadStacks.frames(threads[i].getStackTrace());
+          List<String> list = ThreadStacks.frames(threads[i].getStackTrace(), allFrames);
           if (!list.isEmpty()) {
             frames.put(before.source(), list);
           }

@@ -78,12 +78,14 @@ public final class StackReader {
   private boolean othersHaveBusyChildren;
 
   private final long now;
+  private final boolean allFrames;
 
   private record Seen(GuardedActor actor, Observation observed, int rank, int messages) {}
 
   private record SeenTask(Activity.Task task, Observation observed) {}
 
-  private StackReader(ActorSystem<?> system, WorldId world, RankSet requested) {
+  private StackReader(ActorSystem<?> system, WorldId world, RankSet requested, boolean allFrames) {
+    this.allFrames = allFrames;
     this.world = world;
     List<Integer> here = new ArrayList<>();
     for (LocalProc proc : LocalProcs.get(system).all()) {
@@ -133,7 +135,8 @@ public final class StackReader {
             actors.stream()
                 .filter(seen -> isBehind(seen.observed(), seen.messages()))
                 .map(seen -> seen.observed().source())
-                .toList());
+                .toList(),
+            allFrames);
   }
 
   /**
@@ -163,9 +166,14 @@ public final class StackReader {
     return actor.owner().rank().value();
   }
 
-  /** Reads what these ranks of a world are doing. Ranks in other JVMs are ignored. */
-  public static WorldStacks read(ActorSystem<?> system, WorldId world, RankSet ranks) {
-    return new StackReader(system, world, ranks).read();
+  /**
+   * Reads what these ranks of a world are doing. Ranks in other JVMs are ignored.
+   *
+   * @param allFrames whether stacks include the frames of the JDK, Akka and the mesh
+   */
+  public static WorldStacks read(
+      ActorSystem<?> system, WorldId world, RankSet ranks, boolean allFrames) {
+    return new StackReader(system, world, ranks, allFrames).read();
   }
 
   private WorldStacks read() {
@@ -223,7 +231,7 @@ public final class StackReader {
               actor.name(),
               thread.map(ThreadDump::state).orElse(State.BUSY),
               message,
-              dump.frames(observed),
+              dump.frames(observed, allFrames),
               thread.flatMap(dump::waitsFor),
               thread.flatMap(dump::lockedBy),
               thread.filter(dump::isHolder).isPresent(),
@@ -232,7 +240,7 @@ public final class StackReader {
     } else {
       List<String> frames =
           sampled.getOrDefault(
-              observed.source(), owed.isPresent() ? dump.frames(observed) : List.of());
+              observed.source(), owed.isPresent() ? dump.frames(observed, allFrames) : List.of());
       State state = observed.isBusy() || !frames.isEmpty() ? State.WORKING : State.IDLE;
       activity =
           new Activity.Actor(
@@ -303,7 +311,7 @@ public final class StackReader {
     Map<String, RankSet> children = busyChildren(actors);
     List<RankActivity> all = new ArrayList<>();
     for (ThreadInfo thread : dump.threads()) {
-      List<String> frames = ThreadStacks.frames(thread.getStackTrace());
+      List<String> frames = ThreadStacks.frames(thread.getStackTrace(), allFrames);
       boolean isHolder = dump.isHolder(thread);
       boolean isActor = ThreadDump.hasFrame(thread, "akka.dispatch.Mailbox");
       boolean isOthers =

@@ -55,9 +55,9 @@ final class ThreadDump {
   }
 
   /** Returns the stack of an actor; empty if it is idle or has moved on. */
-  List<String> frames(Observation observed) {
+  List<String> frames(Observation observed, boolean allFrames) {
     return thread(observed)
-        .map(thread -> ThreadStacks.frames(thread.getStackTrace()))
+        .map(thread -> ThreadStacks.frames(thread.getStackTrace(), allFrames))
         .orElse(List.of());
   }
 

@@ -55,7 +55,7 @@ public final class PythonSampler {
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
   // Guarded by "this", which is never held during a dump.
-  private final PythonSamples samples = new PythonSamples();
+  private final PythonSamples samples;
   private Unavailable failure = PySpy.outOfTime();
 
   // Accessed by one task at a time.
@@ -65,7 +65,9 @@ public final class PythonSampler {
 
   private record Dump(ProcessState process, List<PythonThread> threads) {}
 
-  private PythonSampler(List<Long> processes, Duration timeout, long deadlineNanos) {
+  private PythonSampler(
+      List<Long> processes, Duration timeout, long deadlineNanos, boolean allFrames) {
+    this.samples = new PythonSamples(allFrames);
     this.unread = new ArrayDeque<>(processes);
     this.timeout = timeout;
     this.deadlineNanos = deadlineNanos;
@@ -81,10 +83,11 @@ public final class PythonSampler {
    *
    * @param pid the process that the host has started
    * @param startNanos when the timeout began, as a value of {@link System#nanoTime}
+   * @param allFrames whether stacks include the frames of libraries
    * @return the program, followed by its other threads. Completes within three times the timeout.
    */
   public static CompletableFuture<List<Activity>> describe(
-      long pid, Activity.Program program, long startNanos, Duration timeout) {
+      long pid, Activity.Program program, long startNanos, Duration timeout, boolean allFrames) {
     List<Long> processes =
         ProcessState.of(pid)
             .map(unwrapped -> interpreters(unwrapped.pid()))
@@ -94,7 +97,7 @@ public final class PythonSampler {
       return CompletableFuture.completedFuture(List.of(program));
     }
     PythonSampler sampler =
-        new PythonSampler(processes, timeout, startNanos + TIMEOUTS * timeout.toNanos());
+        new PythonSampler(processes, timeout, startNanos + TIMEOUTS * timeout.toNanos(), allFrames);
     sampler.schedule(0);
     return Background.completeOnTimeout(sampler.done, null, sampler.remaining())
         .thenApply(ended -> sampler.result(program));

@@ -44,7 +44,12 @@ final class PythonSamples {
 
   private final List<Sample> samples = new ArrayList<>();
   private final List<Activity> ofSubprocesses = new ArrayList<>();
+  private final boolean allFrames;
   private boolean hasActiveSubprocess;
+
+  PythonSamples(boolean allFrames) {
+    this.allFrames = allFrames;
+  }
 
   int size() {
     return samples.size();
@@ -81,7 +86,7 @@ final class PythonSamples {
             typical.doing(),
             typical.process().isSuspended(),
             program.lastLine(),
-            Optional.of(new Activity.Stack(state(there), frames, place)),
+            Optional.of(new Activity.Stack(state(there), main.reportedFrames(allFrames), place)),
             Optional.empty());
     Stream<Activity> threads =
         typical.threads().stream()
@@ -114,11 +119,11 @@ final class PythonSamples {
    * Describes a thread without the numbers in its name, so that the threads of a pool become one
    * entry.
    */
-  private static Activity describe(PythonThread thread, String suffix) {
+  private Activity describe(PythonThread thread, String suffix) {
     return new Activity.UserThread(
         thread.name().replaceAll("\\d+", "*") + suffix,
         thread.isActive() ? State.BUSY : State.WAITING,
-        thread.shownFrames(),
+        thread.reportedFrames(allFrames),
         Optional.empty(),
         false);
   }

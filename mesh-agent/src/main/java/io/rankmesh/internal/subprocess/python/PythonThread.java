@@ -36,6 +36,11 @@ record PythonThread(String name, boolean isActive, List<Frame> frames) {
     return frames.stream().filter(Frame::isUsers).findFirst();
   }
 
+  /** Returns all frames, or else the {@link #shownFrames}. */
+  List<String> reportedFrames(boolean allFrames) {
+    return allFrames ? frames.stream().map(Frame::toString).toList() : shownFrames();
+  }
+
   /**
    * Returns the innermost frame, the function that the user's code has called, and the user's
    * frames. If there are none of those, all frames are returned.

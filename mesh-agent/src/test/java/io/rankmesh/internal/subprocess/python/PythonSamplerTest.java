@@ -30,7 +30,11 @@ class PythonSamplerTest {
       Activity described =
           Waiting.get(
                   PythonSampler.describe(
-                      python.pid(), seen, System.nanoTime() - timeout.toNanos(), timeout))
+                      python.pid(),
+                      seen,
+                      System.nanoTime() - timeout.toNanos(),
+                      timeout,
+                      /* allFrames= */ false))
               .get(0);
 
       assertThat(((Activity.Program) described).stack().map(Activity.Stack::state))
