@@ -8,7 +8,6 @@ import akka.actor.typed.ExtensionId;
 import akka.annotation.InternalApi;
 import akka.japi.function.Function;
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
@@ -33,7 +32,7 @@ import io.rankmesh.internal.launch.ProcHost;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.recorder.RecorderFeed;
 import io.rankmesh.internal.service.ServiceClient;
-import io.rankmesh.internal.settings.Addresses;
+import io.rankmesh.internal.settings.ConfigFiles;
 import io.rankmesh.service.ServiceSpec;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Slice;
@@ -120,7 +119,7 @@ public final class Mesh implements Extension, AutoCloseable {
    * @throws IllegalStateException if a rank calls it, and it would start a second mesh
    */
   public static Mesh connect() {
-    return ProgramMesh.connect(ConfigFactory.defaultApplication());
+    return ProgramMesh.connect(ConfigFiles.application());
   }
 
   /**
@@ -230,9 +229,10 @@ public final class Mesh implements Extension, AutoCloseable {
    * of the members report terminated actors, and the control plane reports lost procs.
    *
    * @param contacts addresses of any nodes of the mesh, such as {@code
-   *     akka://mesh@127.0.0.1:25520}. All are contacted at once, and the first to reply is used. If
-   *     that node is lost, the client fails over to another contact or control plane node, or
-   *     reconnects when the node has restarted.
+   *     akka://mesh@127.0.0.1:25520}, or just {@code HOST:PORT} or {@code HOST} for a standalone
+   *     mesh. All are contacted at once, and the first to reply is used. If that node is lost, the
+   *     client fails over to another contact or control plane node, or reconnects when the node has
+   *     restarted.
    * @return the mesh; fails with {@link MeshException} if no contact replies within {@code
    *     mesh.client.attach-timeout}, and with IllegalArgumentException if the provider is {@code
    *     local} or a contact is not an address
@@ -263,15 +263,16 @@ public final class Mesh implements Extension, AutoCloseable {
 
   private static CompletableFuture<Mesh> attach(
       ActorSystem<?> system, List<String> contacts, Optional<AddressSource> source) {
+    List<String> nodes;
     try {
-      Attachment.check(system, contacts);
+      nodes = Attachment.check(system, contacts);
     } catch (IllegalArgumentException e) {
       return CompletableFuture.failedFuture(e);
     }
     Duration timeout = ClientSettings.from(system.settings().config()).attachTimeout();
     return Lifetime.get(system)
         .forCaller(() ->
-            Attachment.start(system, Addresses.nodes(contacts), source, timeout)
+            Attachment.start(system, nodes, source, timeout)
                 .thenApply(client -> new Mesh(client, client.pending(), () -> {})));
   }
 

@@ -456,8 +456,9 @@ public final class MeshAdmin {
    */
   public static CompletableFuture<List<String>> down(
       ActorSystem<?> system, List<String> contacts, List<String> nodes) {
+    List<String> members;
     try {
-      Attachment.check(system, contacts);
+      members = Attachment.check(system, contacts);
     } catch (IllegalArgumentException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -465,7 +466,7 @@ public final class MeshAdmin {
     return Lifetime.get(system)
         .forCaller(() ->
             ManualDowning.request(
-                system, Addresses.nodes(contacts), Addresses.nodes(nodes), timeout));
+                system, Addresses.spellings(members), Addresses.nodes(nodes), timeout));
   }
 
   /**

@@ -7,6 +7,7 @@ import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.internal.launch.NodeConfig;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
+import io.rankmesh.internal.settings.Values;
 import io.rankmesh.topology.ActorId;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +39,7 @@ final class ProgramMesh {
     }
     Config config = NodeConfig.detached().over(application.withFallback(DAEMONIC));
     boolean namesMesh =
-        !config.getString(NodeConfig.DISCOVERY).equals("off")
+        !Values.isOff(config.getString(NodeConfig.DISCOVERY))
             || !config.getStringList(SEEDS).isEmpty();
     return namesMesh ? attach(config) : start();
   }
@@ -48,7 +49,7 @@ final class ProgramMesh {
     ActorSystem<Void> system = NodeConfig.startClient("mesh-program", config);
     try {
       CompletableFuture<Mesh> attached =
-          source.equals("off")
+          Values.isOff(source)
               ? Mesh.attach(system, config.getStringList(SEEDS))
               : Mesh.attach(system, source);
       return attached.join().onClose(() -> terminate(system));

@@ -88,6 +88,15 @@ class AttachTest {
   }
 
   @Test
+  void localhostReachesANodeThatListensAsTheLoopbackAddress() {
+    String contact = local.mesh().address().replace("127.0.0.1", "localhost");
+
+    Mesh mesh = get(Mesh.attach(outside.client("remote"), List.of(contact)));
+
+    assertThat(get(mesh.snapshot(SnapshotFilter.all())).worlds()).isNotNull();
+  }
+
+  @Test
   @DisplayName(
       "an attached application receives the failure of a terminated"
           + " member immediately, with its cause")
@@ -217,7 +226,7 @@ class AttachTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"akka://mesh@localhost:", "akka://other@127.0.0.1:"})
+  @ValueSource(strings = {"akka://other@localhost:", "akka://other@127.0.0.1:"})
   @Tag("faults")
   @DisplayName("the error has the right address if the contact is another name of its node")
   void findsTheAddressOfAContactWithAnotherName(String otherName) {
@@ -300,12 +309,14 @@ class AttachTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"garbage", "akka://mesh", "127.0.0.1:25520", ""})
+  @ValueSource(strings = {"gar:bage", "akka://mesh", "25520", ""})
   @DisplayName("an invalid contact address is refused, and the error contains the address")
   void refusesAnInvalidContactAddress(String contact) {
     assertThatThrownBy(() -> get(Mesh.attach(outside.client("remote"), List.of(contact))))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("attach: a contact must look like akka://mesh@127.0.0.1:25520, was " + contact);
+        .hasMessage(
+            "attach: a contact must look like 127.0.0.1:25520 or akka://mesh@127.0.0.1:25520, was "
+                + contact);
   }
 
   @Test

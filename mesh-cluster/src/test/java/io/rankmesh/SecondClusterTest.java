@@ -103,6 +103,16 @@ class SecondClusterTest {
   }
 
   @Test
+  void aSeedAtLocalhostIsNoSecondCluster() {
+    List<String> seeds = List.of(address(first).replace("127.0.0.1", "localhost"));
+
+    ActorSystem<Void> seed = start(first, seeds, MeshRoles.HOST);
+    get(Mesh.get(start(second, seeds, MeshRoles.SYSTEM)).whenUp());
+
+    Waiting.until("the readiness of the seed", Mesh.get(seed)::isReady);
+  }
+
+  @Test
   void aSeedThatIsLookingForAClusterDelaysNobody() {
     int absent = ReservedPorts.next();
     ActorSystem<Void> looking = start(second, List.of(address(absent)));

@@ -11,6 +11,7 @@ import io.rankmesh.cli.inspect.WatchCommand;
 import io.rankmesh.cli.node.BackupCommand;
 import io.rankmesh.cli.node.DownCommand;
 import io.rankmesh.cli.node.HostCommand;
+import io.rankmesh.cli.node.LogProperties;
 import io.rankmesh.cli.node.RestoreCommand;
 import io.rankmesh.cli.node.ShutdownCommand;
 import io.rankmesh.cli.node.SystemCommand;
@@ -159,6 +160,12 @@ public final class Main extends RootCommand {
     });
     if (args.length == 0) {
       line.usage(line.getErr());
+      return ExitCode.USAGE;
+    }
+    try {
+      LogProperties.check();
+    } catch (IllegalArgumentException e) {
+      line.getErr().println("mesh: " + e.getMessage());
       return ExitCode.USAGE;
     }
     return line.execute(args);

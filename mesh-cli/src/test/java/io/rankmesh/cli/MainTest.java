@@ -147,7 +147,7 @@ class MainTest {
         "system --discover dns | Invalid value for option '--discover': discovery must be dns:NAME",
         "host --seed a:1 --discover dns:b | Error: --seed=ADDRESS, --discover=SOURCE are mutually",
         "ps --discover dns:a --seed b:1 | Error: --seed=ADDRESS, --discover=SOURCE are mutually",
-        "host --seed x | Invalid value for option '--seed'",
+        "host --seed x:y | Invalid value for option '--seed'",
         "host --host-id x | Invalid value for option '--host-id'",
         "demo --hosts 0 | Invalid value for option '--hosts': must be in 1..64, was 0",
         "demo --hosts 65 | Invalid value for option '--hosts': must be in 1..64, was 65",
@@ -183,7 +183,7 @@ class MainTest {
         "run --file missing.py -- python3 | Invalid value for option '--file' (PATH): missing.py does not exist",
         "run --file pom.xml --dir / -- cat | --dir and --file can't be combined: a program with --file runs in a new directory",
         "world create w --shape a=1 --timeout 5 | Invalid value for option '--timeout':"
-            + " must be a number with ms, s, m or h, such as 5s, was 5",
+            + " must be a time with a unit, such as 30s, 5min or 1h30m, was 5",
         "world create w --shape a=1 --label x | Invalid value for option '--label' (KEY=VALUE):"
             + " must look like key=value, was x",
         "world create w --shape a=1 --label x=1 --label x=2 | Invalid value for option '--label':"
@@ -193,9 +193,9 @@ class MainTest {
         "world stop a --grace 25h | Invalid value for option '--grace': must be at most 24h",
         "watch --world 1 | Invalid value for option '--world' (NAME)",
         "watch --label =1 | Invalid value for option '--label' (KEY=VALUE): must look like",
-        "watch --seed x | Invalid value for option '--seed' (ADDRESS): must look like",
+        "watch --seed x:y | Invalid value for option '--seed' (ADDRESS): must look like",
         "watch --label a | Invalid value for option '--label' (KEY=VALUE): must look like key=value, was a",
-        "watch --for ever | Invalid value for option '--for': must be a number with ms",
+        "watch --for ever | Invalid value for option '--for': must be a time with a unit",
         "ps 1 | Invalid value for positional parameter at index 0 (WORLD): \"1\"",
         "ps a b | Unmatched argument",
         "ps w[host] | Invalid value for positional parameter at index 0 (WORLD):"

@@ -81,7 +81,7 @@ final class ApiHandlers {
     SliceName name = slice(world, query);
     int after = query.integer("after", 0, Integer.MAX_VALUE).orElse(-1);
     int limit = query.integer("limit", 1, MAX_RANKS).orElse(DEFAULT_LIMIT);
-    Optional<String> health = query.text("state");
+    Optional<String> health = query.choice("state", RankView.HEALTHS);
     return findOrFinished(world, query)
         .thenCompose(found -> {
           IntPredicate slice = selection(name, found.state());

@@ -28,6 +28,7 @@ import io.rankmesh.internal.feed.ReplyCache;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.internal.view.EventView;
 import io.rankmesh.internal.view.JsonWriter;
+import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -94,7 +95,8 @@ final class EventStreams implements AutoCloseable {
 
   /** Resumes after {@code Last-Event-ID} if possible, or else starts with the current state. */
   Route route(Parameters query) {
-    Predicate<String> isWanted = world -> query.text("world").map(world::equals).orElse(true);
+    Optional<String> only = query.parsed("world", WorldId::new).map(WorldId::name);
+    Predicate<String> isWanted = world -> only.map(world::equals).orElse(true);
     return optionalHeaderValueByName(
         "Last-Event-ID",
         id ->

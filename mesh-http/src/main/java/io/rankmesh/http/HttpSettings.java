@@ -2,6 +2,7 @@ package io.rankmesh.http;
 
 import com.typesafe.config.Config;
 import io.rankmesh.internal.settings.Settings;
+import io.rankmesh.internal.settings.Values;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,14 +46,14 @@ record HttpSettings(
   static HttpSettings from(Config config) {
     Settings settings = Settings.at(config, PATH);
     Optional<String> where =
-        Optional.of(settings.text("address")).filter(text -> !text.equals(OFF));
+        Optional.of(settings.text("address")).filter(text -> !Values.isOff(text));
     Optional<InetSocketAddress> address = where.map(HttpSettings::address);
     int maxConnections = settings.integer("max-connections", 2, MAX_CONNECTIONS);
     return new HttpSettings(
         address,
-        Optional.of(settings.text("token-file")).filter(file -> !file.isEmpty()).map(Path::of),
+        settings.optionalPath("token-file"),
         Stream.concat(
-                settings.texts("hosts").stream(),
+                settings.names("hosts").stream(),
                 address.map(InetSocketAddress::getHostString).stream())
             .map(name -> name.toLowerCase(Locale.ROOT))
             .collect(Collectors.toUnmodifiableSet()),
@@ -66,7 +67,7 @@ record HttpSettings(
   }
 
   private static InetSocketAddress address(String text) {
-    Matcher parts = ADDRESS.matcher(text);
+    Matcher parts = ADDRESS.matcher(text.strip());
     if (!parts.matches() || Integer.parseInt(parts.group(2)) > 65_535) {
       throw invalidAddress(text);
     }

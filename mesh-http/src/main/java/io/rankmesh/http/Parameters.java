@@ -4,6 +4,7 @@ import static akka.http.javadsl.server.Directives.parameterList;
 import static io.rankmesh.http.HttpProblem.badRequest;
 
 import akka.http.javadsl.server.Route;
+import io.rankmesh.internal.settings.Values;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,15 +39,30 @@ final class Parameters {
     return Optional.ofNullable(values.get(name));
   }
 
+  /** Returns one of these choices in any letter case, or throws {@link HttpProblem}. */
+  Optional<String> choice(String name, List<String> choices) {
+    return parsed(name, text -> Values.choice(text, choices));
+  }
+
+  /** Returns what a parser makes of a parameter, or throws {@link HttpProblem}. */
+  <T> Optional<T> parsed(String name, Function<String, T> parser) {
+    try {
+      return text(name).map(parser);
+    } catch (IllegalArgumentException e) {
+      throw badRequest("parameter " + name + ": " + e.getMessage());
+    }
+  }
+
   /** Returns an integer in {@code min..max}, or throws {@link HttpProblem}. */
   Optional<Integer> integer(String name, int min, int max) {
     return text(name).map(text -> integer(name, text, min, max));
   }
 
   static int integer(String name, String text, int min, int max) {
-    if (!text.matches("\\d{1,10}") || Long.parseLong(text) < min || Long.parseLong(text) > max) {
+    try {
+      return Values.integer(text, min, max);
+    } catch (IllegalArgumentException e) {
       throw badRequest(name + " " + text + ": must be a number in " + min + ".." + max);
     }
-    return Integer.parseInt(text);
   }
 }

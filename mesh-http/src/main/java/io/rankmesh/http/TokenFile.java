@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.internal.error.FileErrors;
 import io.rankmesh.internal.os.TemporaryFiles;
+import io.rankmesh.internal.settings.TextFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ final class TokenFile implements AutoCloseable {
   private TokenFile(Path path, boolean isTemporary) throws IOException {
     this.path = path;
     this.isTemporary = isTemporary;
-    this.token = Files.readString(path).strip();
+    this.token = TextFiles.read(path).strip();
     if (token.length() < MIN_LENGTH || !token.matches(BEARER_TOKEN)) {
       throw invalid(
           "%s must contain at least %s hex or Base64 characters on one line; delete it to get a random token"

@@ -179,6 +179,8 @@ class ApiTest extends HttpTest {
     Waiting.until("loss", () -> ranks(ranks + "?state=EXITED").equals(List.of(5)));
 
     assertThat(ranks(ranks + "?slice=host=1")).containsExactly(4, 5, 6, 7);
+    assertThat(ranks(ranks + "?state=exited")).containsExactly(5);
+    assertProblem(400, ranks + "?state=dead", "parameter state: must be one of ");
     assertThat(ranks(ranks + "?state=ALIVE&limit=5")).containsExactly(0, 1, 2, 3, 4);
     assertThat(json(get(ranks + "?state=ALIVE&limit=5")).get("next").asInt()).isEqualTo(4);
     assertThat(ranks(ranks + "?state=ALIVE&limit=5&after=4")).containsExactly(6, 7);

@@ -331,6 +331,17 @@ class SecurityTest extends HttpTest {
     }
   }
 
+  @Test
+  void readsATokenAsNotepadSavesIt(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("token"), "\uFEFF0123456789abcdef \r\n");
+    assertThat(token(file)).isEqualTo("0123456789abcdef");
+
+    Files.writeString(file, "0123456789abcdef", StandardCharsets.UTF_16);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> token(file))
+        .withMessageContainingAll(file.toString(), "save it as UTF-8");
+  }
+
   private static String token(Path file) {
     HttpSettings settings = settings("address = 0, token-file = \"" + file + "\"");
     try (TokenFile opened = TokenFile.open(settings.tokenFile())) {

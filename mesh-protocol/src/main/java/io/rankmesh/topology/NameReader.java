@@ -88,13 +88,17 @@ final class NameReader {
   Map<String, Selection> selections() {
     Map<String, Selection> selections = new LinkedHashMap<>();
     do {
+      skipBlanks();
       int start = position;
       String dimension = name("a dimension");
       if (selections.containsKey(dimension)) {
         throw malformed(start, "a dimension other than " + dimension);
       }
+      skipBlanks();
       expect('=', "'=' and positions of " + dimension);
+      skipBlanks();
       selections.put(dimension, selection());
+      skipBlanks();
     } while (skip(","));
     return selections;
   }
@@ -145,6 +149,12 @@ final class NameReader {
       throw malformed(start, expected);
     }
     return value;
+  }
+
+  void skipBlanks() {
+    while (!atEnd() && text.charAt(position) == ' ') {
+      position++;
+    }
   }
 
   private boolean skip(String wanted) {

@@ -62,7 +62,7 @@ public final class Shape {
 
   /**
    * Parses {@code host=2,slot=2}, plain sizes such as {@code [2,2]} or {@code 2,2}, or {@code
-   * unknown}.
+   * unknown}. Blanks may stand around names and sizes.
    *
    * @throws IllegalArgumentException naming the part that is not {@code name=size}
    */
@@ -72,11 +72,12 @@ public final class Shape {
       return UNKNOWN;
     }
     List<Dimension> parsed = new ArrayList<>();
-    boolean bracketed = text.startsWith("[") && text.endsWith("]");
-    String sizes = bracketed ? text.substring(1, text.length() - 1) : text;
+    String all = text.strip();
+    boolean bracketed = all.startsWith("[") && all.endsWith("]");
+    String sizes = bracketed ? all.substring(1, all.length() - 1) : all;
     for (String part : sizes.split(",", -1)) {
       int equals = part.indexOf('=');
-      String name = equals < 0 ? "d" + parsed.size() : part.substring(0, equals);
+      String name = equals < 0 ? "d" + parsed.size() : part.substring(0, equals).strip();
       parsed.add(new Dimension(name, parseSize(text, part, equals)));
     }
     return of(parsed);
@@ -191,8 +192,12 @@ public final class Shape {
   }
 
   private static int parseSize(String text, String part, int equals) {
+    if (equals < 0 && part.matches("0\\d\\d")) { // 1,024 would have 24 ranks
+      throw new IllegalArgumentException(
+          "\"" + text + "\": a comma separates dimensions; write a size without one");
+    }
     try {
-      return Integer.parseInt(part.substring(equals + 1));
+      return Integer.parseInt(part.substring(equals + 1).strip());
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
           "\"" + text + "\": expected name=size or a size, was \"" + part + "\"", e);

@@ -26,6 +26,7 @@ public record SliceName(WorldId world, String selections) {
       NameReader in = new NameReader(selections);
       readSelections(in);
       in.end();
+      selections = selections.replace(" ", ""); // older nodes read no blanks
     }
   }
 
@@ -91,8 +92,10 @@ public record SliceName(WorldId world, String selections) {
   }
 
   private static void readSelections(NameReader in) {
+    in.skipBlanks();
     if (in.atNumber()) {
       in.number("a rank", 0);
+      in.skipBlanks();
     } else {
       in.selections();
     }

@@ -108,7 +108,7 @@ class ShapeTest {
         "host=2,          | was \"\"",
         "host=2,,gpu=2    | was \"\"",
         "=2               | dimension name must match [A-Za-z_][A-Za-z0-9_-]*, was \"\"",
-        "host=2, gpu=2    | dimension name must match [A-Za-z_][A-Za-z0-9_-]*, was \" gpu\"",
+        "host=2,g pu=2    | dimension name must match [A-Za-z_][A-Za-z0-9_-]*, was \"g pu\"",
         "0host=2          | dimension name must match [A-Za-z_][A-Za-z0-9_-]*, was \"0host\"",
         "Unknown          | was \"Unknown\"",
       })

@@ -26,6 +26,7 @@ import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.launch.LocalNodes;
 import io.rankmesh.internal.launch.NodeConfig;
 import io.rankmesh.internal.os.Processes;
+import io.rankmesh.internal.settings.ConfigFiles;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
@@ -93,7 +94,7 @@ public final class TestMesh implements AutoCloseable {
   public static TestMesh start(int hosts, String settings, ActorType<?, ?>... types) {
     Config all =
         ConfigFactory.parseString(settings)
-            .withFallback(ConfigFactory.defaultApplication())
+            .withFallback(ConfigFiles.application())
             .withFallback(DEFAULTS);
     LocalNodes local =
         new LocalNodes(all, MeshSetup.withActorTypes(types), UnaryOperator.identity());

@@ -39,8 +39,8 @@ class CommandLineTest {
         "system --nonsense | Unknown option: '--nonsense'",
         "system --port 65536 | Invalid value for option '--port': must be in 0..65535, was 65536",
         "host --port abc | Invalid value for option '--port': must be in 0..65535, was abc",
-        "host --seed garbage | Invalid value for option '--seed' (ADDRESS): must look like"
-            + " 127.0.0.1:25520 or akka://mesh@127.0.0.1:25520, was garbage",
+        "host --seed gar:bage | Invalid value for option '--seed' (ADDRESS): must look like"
+            + " 127.0.0.1:25520 or akka://mesh@127.0.0.1:25520, was gar:bage",
         "host --seed akka://127.0.0.1:25520 | Invalid value for option '--seed' (ADDRESS): must look"
             + " like 127.0.0.1:25520 or akka://mesh@127.0.0.1:25520, was akka://127.0.0.1:25520",
         "host --host-id train[0] | Invalid value for option '--host-id': host id must be in a world"

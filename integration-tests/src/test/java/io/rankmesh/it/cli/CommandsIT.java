@@ -162,7 +162,7 @@ class CommandsIT {
   @Tag("faults")
   @DisplayName("a host reports why its seed does not answer, and continues to try")
   void reportsASeedThatDoesNotAnswer() {
-    String otherName = mesh.seed().replace("127.0.0.1", "localhost");
+    String otherName = mesh.seed().replace("//mesh@", "//other@");
     try (Program host = Program.mesh("host", "--seed", otherName)) {
       host.stderr()
           .awaitLine(

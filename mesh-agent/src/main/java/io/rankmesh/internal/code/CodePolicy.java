@@ -5,6 +5,7 @@ import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import com.typesafe.config.Config;
 import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
+import io.rankmesh.internal.settings.Values;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -42,15 +43,17 @@ public final class CodePolicy {
     String accept = host.config().getString(SETTING);
     String remedy =
         "set " + SETTING + " = on if everyone who can connect to the node may run commands on it";
-    return switch (accept) {
-      case "on", "true" -> Optional.empty();
-      case "off", "false" -> Optional.of(SETTING + " is off; " + remedy);
-      case "auto" ->
-          trustsAllCallers(host)
-              ? Optional.empty()
-              : Optional.of("it does not use Akka's mutual TLS; enable that, or " + remedy);
-      default -> Optional.of(SETTING + " must be auto, on or off, was " + accept);
-    };
+    if (Values.isAuto(accept)) {
+      return trustsAllCallers(host)
+          ? Optional.empty()
+          : Optional.of("it does not use Akka's mutual TLS; enable that, or " + remedy);
+    }
+    if (Values.isOff(accept)) {
+      return Optional.of(SETTING + " is off; " + remedy);
+    }
+    return Values.isOn(accept)
+        ? Optional.empty()
+        : Optional.of(SETTING + " must be auto, on or off, was " + accept);
   }
 
   /** Names the part of an environment that is not the host's own code. */

@@ -30,9 +30,10 @@ public record CodeSettings(Path cache, long cacheBytes, Duration transferTimeout
    */
   public static CodeSettings from(Config root) {
     Settings in = Settings.at(root, "mesh.code");
-    String cache = in.text("cache-directory");
+
     return new CodeSettings(
-        (cache.isEmpty() ? PrivateDirectory.ofUserCache().resolve("code") : Path.of(cache))
+        in.optionalPath("cache-directory")
+            .orElseGet(() -> PrivateDirectory.ofUserCache().resolve("code"))
             .resolve(Platform.MACHINE),
         in.bytes("cache-size", 1, Long.MAX_VALUE),
         transferTimeout(root));
@@ -44,9 +45,9 @@ public record CodeSettings(Path cache, long cacheBytes, Duration transferTimeout
    * home.
    */
   public static List<Path> rankDirectories(Config root, Map<String, String> variables) {
-    String chosen = Settings.at(root, "mesh.code").text("rank-directory");
-    if (!chosen.isEmpty()) {
-      return List.of(Path.of(chosen));
+    Optional<Path> chosen = Settings.at(root, "mesh.code").optionalPath("rank-directory");
+    if (chosen.isPresent()) {
+      return List.of(chosen.get());
     }
     String home = variables.getOrDefault("HOME", System.getProperty("user.home"));
     return Stream.of(

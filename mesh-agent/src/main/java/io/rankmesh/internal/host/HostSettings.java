@@ -63,10 +63,10 @@ public record HostSettings(
         OutputSettings.from(root),
         in.integer("advanced.max-exited-procs", 0, 100_000),
         in.duration("advanced.output-timeout"),
-        new Labels(in.textsByName("labels")),
+        in.labels("labels"),
         in.texts("jvm.options"),
         concurrentStarts(in.integer("advanced.concurrent-jvm-starts", 0, 10_000)),
-        Optional.of(in.text("jvm.shared-archive")).filter(file -> !file.isEmpty()).map(Path::of),
+        in.optionalPath("jvm.shared-archive"),
         PortRange.from(root).orElse(PortRange.DEFAULT),
         in.integer("concurrent-preparations", 1, 10_000),
         in.bytesOrPercent("service-memory", Runtime.getRuntime().maxMemory()));

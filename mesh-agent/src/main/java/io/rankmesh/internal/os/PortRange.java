@@ -2,6 +2,7 @@ package io.rankmesh.internal.os;
 
 import com.typesafe.config.Config;
 import io.rankmesh.internal.settings.Settings;
+import io.rankmesh.internal.settings.Values;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
@@ -18,7 +19,7 @@ public record PortRange(int first, int last) {
   public static final PortRange DEFAULT = new PortRange(20_000, 31_999);
 
   private static final String SETTING = "mesh.port-range";
-  private static final Pattern FORMAT = Pattern.compile("(\\d{1,5})-(\\d{1,5})");
+  private static final Pattern FORMAT = Pattern.compile("(\\d{1,5}) *- *(\\d{1,5})");
 
   public PortRange {
     if (first < 1 || first > last || last > 65_535) {
@@ -33,10 +34,10 @@ public record PortRange(int first, int last) {
    */
   public static Optional<PortRange> from(Config root) {
     String text = Settings.at(root, "mesh").text("port-range");
-    if (text.equals("auto")) {
+    if (Values.isAuto(text)) {
       return Optional.empty();
     }
-    Matcher ports = FORMAT.matcher(text);
+    Matcher ports = FORMAT.matcher(text.strip());
     if (!ports.matches()) {
       throw invalid(text);
     }

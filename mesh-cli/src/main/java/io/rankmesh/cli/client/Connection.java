@@ -11,6 +11,7 @@ import io.rankmesh.cli.options.NodeOptions;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.internal.launch.NodeConfig;
+import io.rankmesh.internal.settings.Settings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -112,8 +113,8 @@ public final class Connection implements AutoCloseable {
   }
 
   /** Returns the settings of the client, {@code mesh.client}. */
-  public Config settings() {
-    return config.getConfig("mesh.client");
+  public Settings settings() {
+    return Settings.at(config, "mesh.client");
   }
 
   /**

@@ -5,6 +5,7 @@ import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.internal.diagnostics.MeshLinks;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.view.LinksView;
 import io.rankmesh.internal.view.TextRenderer;
 import java.util.List;
@@ -37,19 +38,23 @@ import picocli.CommandLine.Parameters;
 public final class LinksCommand extends MeshCommand {
   @Parameters(
       paramLabel = "NODE",
-      description = "Show only links from these nodes, such as akka://mesh@127.0.0.1:25521.")
+      description = "Show only links from these nodes, such as 127.0.0.1:25521.")
   private List<String> nodes = List.of();
 
   @Override
   protected int run(Connection connection) {
     MeshLinks links = Await.value(connection.attach().admin().links());
-    for (String node : nodes) {
-      if (!links.addresses().contains(node)) {
-        String existing = String.join(", ", links.addresses());
-        throw new MeshException(
-            "node " + node + ": there is no such node; existing nodes: " + existing);
-      }
-    }
-    return print(LinksView.of(nodes.isEmpty() ? links : links.of(nodes)), TextRenderer::links);
+    List<String> chosen = Addresses.nodes(nodes).stream().map(node -> find(node, links)).toList();
+    return print(LinksView.of(nodes.isEmpty() ? links : links.of(chosen)), TextRenderer::links);
+  }
+
+  private static String find(String node, MeshLinks links) {
+    String existing = String.join(", ", links.addresses());
+    return links.addresses().stream()
+        .filter(address -> Addresses.names(node, address))
+        .findFirst()
+        .orElseThrow(() ->
+            new MeshException(
+                "node " + node + ": there is no such node; existing nodes: " + existing));
   }
 }

@@ -2,6 +2,7 @@ package io.rankmesh.cli.node;
 
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
+import io.rankmesh.internal.settings.Values;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -27,9 +28,10 @@ public final class DownCommand extends MeshCommand {
 
   @Override
   protected int run(Connection connection) {
-    List<String> others = connection.down(nodes);
+    List<String> downed = Values.list(String.join(",", nodes));
+    List<String> others = connection.down(downed);
     String remaining = others.isEmpty() ? "" : "\nstill unreachable: " + String.join(", ", others);
     return print(
-        new Result(nodes, others), result -> "downed " + String.join(", ", nodes) + remaining);
+        new Result(downed, others), result -> "downed " + String.join(", ", downed) + remaining);
   }
 }

@@ -23,6 +23,8 @@ import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.NodeOptions;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.launch.NodeConfig;
+import io.rankmesh.internal.settings.LabelList;
+import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.view.Words;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
@@ -58,7 +60,10 @@ import picocli.CommandLine.Spec;
     },
     subcommands = HostCommand.Drain.class)
 public final class HostCommand extends NodeCommand {
+  private static final String LABELS = "mesh.host.labels";
+
   @Spec private CommandSpec spec;
+  private Labels ofOption = Labels.none();
 
   @Option(
       names = "--host-id",
@@ -79,7 +84,7 @@ public final class HostCommand extends NodeCommand {
   @Option(
       names = "--label",
       paramLabel = "KEY=VALUE",
-      description = "Label for all procs on this host, such as zone=a. Repeatable.")
+      description = "Labels for all procs on this host, such as zone=a,rack=b. Repeatable.")
   private List<Labels> labels = List.of();
 
   @Option(
@@ -96,11 +101,17 @@ public final class HostCommand extends NodeCommand {
     NodeConfig shared = NodeConfig.withRoles(MeshRoles.HOST);
     NodeConfig node = hostId.map(MeshRoles::dedicated).map(shared::withRole).orElse(shared);
     String name = hostId.map(id -> "host " + id).orElse("host");
-    Labels all = Arguments.labels(spec.commandLine(), "--label", labels);
-    Config settings =
-        ConfigFactory.empty()
-            .withValue("mesh.host.labels", ConfigValueFactory.fromMap(all.entries()));
-    return run(name, node, settings, NodeOptions.defaults(0, Arguments.DEFAULT_SEED));
+    ofOption = Arguments.labels(spec.commandLine(), "--label", labels);
+    return run(name, node, ConfigFactory.empty(), NodeOptions.defaults(0, Arguments.DEFAULT_SEED));
+  }
+
+  /** Adds the labels of the option to those of the settings, which may be a string. */
+  @Override
+  Config complete(Config config) {
+    Labels all = Settings.at(config, "mesh.host").labels("labels").and(ofOption);
+    // Akka refuses an object in place of a system property's string.
+    Object value = System.getProperty(LABELS) == null ? all.entries() : LabelList.format(all);
+    return config.withValue(LABELS, ConfigValueFactory.fromAnyRef(value));
   }
 
   @Override

@@ -1,5 +1,8 @@
 package io.rankmesh.cli.node;
 
+import static io.rankmesh.cli.node.LogProperties.AKKA_LEVEL;
+import static io.rankmesh.cli.node.LogProperties.MESH_LEVEL;
+
 import akka.Done;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -18,6 +21,7 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.FilterReply;
 import ch.qos.logback.core.status.NopStatusListener;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Configures the mesh's own programs to log to stderr: applications from level INFO, Akka and the
@@ -41,10 +45,6 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
   private static final List<String> MESH =
       List.of("io.rankmesh.internal", "io.rankmesh.agent", "io.rankmesh.system");
   private static final String PROGRESS = "io.rankmesh.progress";
-
-  // System properties with levels.
-  private static final String MESH_LEVEL = "mesh.log";
-  private static final String AKKA_LEVEL = "mesh.log.akka";
 
   /** Prefixes the message with the name of the user's actor, if there is one. */
   private static final String LINE =
@@ -70,7 +70,7 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
       logback.getStatusManager().add(new NopStatusListener());
       Logger root = logback.getLogger(Logger.ROOT_LOGGER_NAME);
       root.addAppender(stderr(logback));
-      root.setLevel(Level.toLevel(System.getProperty(MESH_LEVEL, "INFO")));
+      root.setLevel(LogProperties.level(MESH_LEVEL).map(Level::toLevel).orElse(Level.INFO));
       limit(logback, "io.rankmesh", MESH_LEVEL, Level.WARN);
       logback.getLogger(PROGRESS).setLevel(Level.INFO);
     }
@@ -96,8 +96,9 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
 
   private static void limit(LoggerContext logback, String name, String property, Level limit) {
     Logger logger = logback.getLogger(name);
-    if (System.getProperty(property) != null) {
-      logger.setLevel(Level.toLevel(System.getProperty(property)));
+    Optional<String> level = LogProperties.level(property);
+    if (level.isPresent()) {
+      logger.setLevel(Level.toLevel(level.get()));
     } else if (inheritsFromRoot(logback, name)
         && limit.isGreaterOrEqual(logger.getEffectiveLevel())) {
       logger.setLevel(limit);
@@ -112,8 +113,7 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
 
   /** Returns a started appender that writes to stderr in the mesh's format. */
   static Appender<ILoggingEvent> stderr(LoggerContext logback) {
-    boolean isJson = System.getProperty(FORMAT, "").equals(Format.json.name());
-    Encoder<ILoggingEvent> lines = encoder(isJson ? Format.json : Format.text);
+    Encoder<ILoggingEvent> lines = encoder(LogProperties.format());
     lines.setContext(logback);
     lines.start();
     ConsoleAppender<ILoggingEvent> stderr = new ConsoleAppender<>();

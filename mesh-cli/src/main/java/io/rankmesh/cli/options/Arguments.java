@@ -1,10 +1,14 @@
 package io.rankmesh.cli.options;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
+import static io.rankmesh.internal.settings.Values.require;
+
+import io.rankmesh.admin.Signal;
 import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
 import io.rankmesh.internal.launch.NodeConfig;
 import io.rankmesh.internal.settings.Addresses;
+import io.rankmesh.internal.settings.Durations;
+import io.rankmesh.internal.settings.LabelList;
+import io.rankmesh.internal.settings.Values;
 import io.rankmesh.internal.view.Measures;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
@@ -12,12 +16,9 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
-import java.net.URI;
-import java.net.URISyntaxException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
@@ -27,7 +28,7 @@ import picocli.CommandLine.TypeConversionException;
 /** Converters for command line arguments. The error for an invalid value describes a valid one. */
 public final class Arguments {
   /** Default port of the control plane. */
-  public static final int DEFAULT_PORT = 25520;
+  public static final int DEFAULT_PORT = Addresses.DEFAULT_PORT;
 
   /** Address of a control plane on this machine with the default port. */
   public static final String DEFAULT_SEED =
@@ -38,29 +39,40 @@ public final class Arguments {
       "A world (train), a rank ('train[3]') or a slice ('train[host=0,gpu=0..8:2]').";
 
   private static final int MAX_PORT = 65_535;
+  private static final Duration LONGEST = Duration.ofDays(1);
 
   private Arguments() {}
 
   /** Registers the converters for the types of the mesh with a command and its subcommands. */
   public static CommandLine register(CommandLine line) {
-    return line.registerConverter(WorldId.class, checked(WorldId::new))
+    return line.setCaseInsensitiveEnumValuesAllowed(true)
+        .registerConverter(Path.class, checked(Values::path))
+        .registerConverter(Signal.class, checked(Arguments::signal))
+        .registerConverter(WorldId.class, checked(WorldId::new))
         .registerConverter(ProcId.class, checked(Arguments::proc))
         .registerConverter(HostId.class, checked(HostId::parse))
         .registerConverter(SliceName.class, checked(Arguments::ranks))
         .registerConverter(Shape.class, checked(Arguments::shape))
         .registerConverter(Duration.class, Arguments::duration)
         .registerConverter(Measure.class, checked(Measures::parse))
-        .registerConverter(Labels.class, Arguments::label);
+        .registerConverter(Labels.class, checked(LabelList::parse));
   }
 
   private static <T> ITypeConverter<T> checked(Function<String, T> parser) {
-    return text -> {
-      try {
-        return parser.apply(text);
-      } catch (IllegalArgumentException e) {
-        throw new TypeConversionException(e.getMessage());
-      }
-    };
+    return text -> parse(text, parser);
+  }
+
+  /** Calls a parser, and reports its refusal without the name of an exception. */
+  static <T> T parse(String text, Function<String, T> parser) {
+    try {
+      return parser.apply(text);
+    } catch (IllegalArgumentException e) {
+      throw new TypeConversionException(e.getMessage());
+    }
+  }
+
+  private static Signal signal(String text) {
+    return Values.choice(text.strip().replaceFirst("(?i)^SIG(?=.)", ""), List.of(Signal.values()));
   }
 
   private static ProcId proc(String text) {
@@ -78,12 +90,6 @@ public final class Arguments {
     return SliceName.parse(text);
   }
 
-  private static void require(boolean valid, String rule, String text) {
-    if (!valid) {
-      throw new TypeConversionException("must " + rule + ", was " + text);
-    }
-  }
-
   private static Shape shape(String text) {
     Shape shape = Shape.parse(text);
     require(shape.isKnown(), "look like host=2,slot=4", text);
@@ -91,30 +97,7 @@ public final class Arguments {
   }
 
   static Duration duration(String text) {
-    return positive(durationOrZero(text), text);
-  }
-
-  private static Duration durationOrZero(String text) {
-    require(text.matches("\\d{1,9}(ms|s|m|h)"), "be a number with ms, s, m or h, such as 5s", text);
-    return duration(text, "24h");
-  }
-
-  private static Duration positive(Duration time, String text) {
-    require(!time.isZero(), "be more than 0", text);
-    return time;
-  }
-
-  private static Duration duration(String text, String max) {
-    Config times = ConfigFactory.parseMap(Map.of("time", text, "max", max));
-    Duration time = Duration.ofMillis(times.getDuration("time", TimeUnit.MILLISECONDS));
-    require(time.compareTo(times.getDuration("max")) <= 0, "be at most " + max, text);
-    return time;
-  }
-
-  static Labels label(String text) {
-    int equals = text.indexOf('=');
-    require(equals > 0, "look like key=value", text);
-    return Labels.of(text.substring(0, equals), text.substring(equals + 1));
+    return parse(text, time -> Durations.parsePositive(time, LONGEST));
   }
 
   /**
@@ -123,49 +106,19 @@ public final class Arguments {
    * @throws ParameterException if a key has two values
    */
   public static Labels labels(CommandLine line, String option, List<Labels> given) {
-    Labels all = Labels.none();
-    for (Labels label : given) {
-      for (Map.Entry<String, String> entry : label.entries().entrySet()) {
-        String before = all.entries().getOrDefault(entry.getKey(), entry.getValue());
-        if (!before.equals(entry.getValue())) {
-          throw new ParameterException(
-              line,
-              "Invalid value for option '%s': %s has two values, %s and %s"
-                  .formatted(option, entry.getKey(), before, entry.getValue()));
-        }
-        all = all.with(entry.getKey(), entry.getValue());
-      }
+    try {
+      return LabelList.merge(given);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(
+          line, "Invalid value for option '%s': %s".formatted(option, e.getMessage()));
     }
-    return all;
   }
 
-  /**
-   * A node's full address, or just its host and port. An application's ActorSystem can have any
-   * name.
-   */
-  public static final class Seed implements ITypeConverter<String> {
+  /** One or more seeds, which it returns as full addresses with commas between them. */
+  static final class Seeds implements ITypeConverter<String> {
     @Override
     public String convert(String text) {
-      String node =
-          Addresses.node(
-              text.contains("://") ? text : "akka://" + Addresses.SYSTEM_NAME + "@" + text);
-      require(isNode(node), "look like 127.0.0.1:25520 or " + DEFAULT_SEED, text);
-      return node;
-    }
-
-    static boolean isNode(String text) {
-      try {
-        URI uri = new URI(text);
-        return "akka".equals(uri.getScheme())
-            && uri.getUserInfo() != null
-            && uri.getUserInfo().matches("[a-zA-Z0-9][a-zA-Z0-9_-]*")
-            && uri.getHost() != null
-            && uri.getPort() > 0
-            && uri.getPort() <= MAX_PORT
-            && uri.getPath().isEmpty();
-      } catch (URISyntaxException e) {
-        return false;
-      }
+      return String.join(",", parse(text, Addresses::seeds));
     }
   }
 
@@ -186,9 +139,7 @@ public final class Arguments {
   public static final class LongDuration implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
-      require(
-          text.matches("\\d{1,9}(ms|s|m|h|d)"), "be a number with s, m, h or d, such as 90m", text);
-      return positive(duration(text, "365d"), text);
+      return parse(text, time -> Durations.parsePositive(time, Duration.ofDays(365)));
     }
   }
 
@@ -196,7 +147,7 @@ public final class Arguments {
   public static final class GracePeriod implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
-      return durationOrZero(text);
+      return parse(text, time -> Durations.parse(time, LONGEST));
     }
   }
 
@@ -212,10 +163,7 @@ public final class Arguments {
 
     @Override
     public Integer convert(String text) {
-      boolean valid = text.matches("\\d{1,9}") && Integer.parseInt(text) >= first;
-      String rule = last == Integer.MAX_VALUE ? "at least " + first : "in " + first + ".." + last;
-      require(valid && Integer.parseInt(text) <= last, "be " + rule, text);
-      return Integer.valueOf(text);
+      return parse(text, number -> Values.integer(number, first, last));
     }
   }
 

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
 import io.rankmesh.http.MeshHttp;
+import io.rankmesh.internal.settings.Values;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +49,7 @@ public final class HttpOptions {
    */
   public static Optional<MeshHttp> serve(
       Mesh mesh, Consumer<String> lines, BooleanSupplier isTerminal) {
-    if (mesh.system().settings().config().getString(ADDRESS).equals(NodeOptions.OFF)) {
+    if (Values.isOff(mesh.system().settings().config().getString(ADDRESS))) {
       return Optional.empty();
     }
     MeshHttp server = MeshHttp.start(mesh);

@@ -6,16 +6,15 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigList;
 import io.rankmesh.internal.launch.NodeConfig;
 import io.rankmesh.internal.settings.Addresses;
+import io.rankmesh.internal.settings.ConfigFiles;
+import io.rankmesh.internal.settings.Values;
 import java.net.InetAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /**
  * The options that all nodes and clients share. Options override the configuration file, and the
@@ -48,18 +47,20 @@ public final class NodeOptions {
 
   @ArgGroup private TlsOptions tls = new TlsOptions();
 
+  /** The content of the file, kept because it may be a pipe. */
+  private Optional<Config> parsed = Optional.empty();
+
   /** How to find the other nodes. These options are mutually exclusive. */
   private static final class Others {
     @Option(
         names = "--seed",
         paramLabel = "ADDRESS",
         description = {
-          "Address of a node, as HOST:PORT or as an Akka address. HOST must match the node's"
-              + " --bind. Repeatable.",
-          "Default: $MESH_SEED, separated by commas, or 127.0.0.1:25520, except for `mesh system`"
-              + " and `mesh run`."
+          "Addresses of nodes, separated by commas: HOST[:PORT] or an Akka address. HOST must match"
+              + " the node's --bind, and PORT is 25520 by default. Repeatable.",
+          "Default: $MESH_SEED, or 127.0.0.1:25520, except for `mesh system`" + " and `mesh run`."
         },
-        converter = Arguments.Seed.class)
+        converter = Arguments.Seeds.class)
     private List<String> seeds = List.of();
 
     @Option(
@@ -79,12 +80,14 @@ public final class NodeOptions {
      * a discovery source.
      */
     List<String> seeds() {
-      return !seeds.isEmpty() || source.isPresent()
-          ? seeds
-          : variable("MESH_SEED").stream()
-              .flatMap(list -> Stream.of(list.split(",")))
-              .map(seed -> seed("MESH_SEED", seed.strip()))
-              .toList();
+      if (!seeds.isEmpty() || source.isPresent()) {
+        return Values.list(String.join(",", seeds));
+      }
+      try {
+        return variable("MESH_SEED").map(Addresses::seeds).orElse(List.of());
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException("MESH_SEED: " + e.getMessage(), e);
+      }
     }
 
     Optional<String> source() {
@@ -92,9 +95,14 @@ public final class NodeOptions {
     }
   }
 
-  /** Returns the default of an option from the environment. An empty variable counts as unset. */
+  /**
+   * Returns the default of an option from the environment, without the blanks or carriage return
+   * that a file of variables may leave. An empty variable counts as unset.
+   */
   static Optional<String> variable(String name) {
-    return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isEmpty());
+    return Optional.ofNullable(System.getenv(name))
+        .map(String::strip)
+        .filter(value -> !value.isEmpty());
   }
 
   /**
@@ -107,16 +115,16 @@ public final class NodeOptions {
    */
   public Config load(NodeConfig node, Config options, Map<String, Object> defaults) {
     Config settings = options.withFallback(file()).withFallback(ConfigFactory.parseMap(defaults));
-    String hostname = bind.orElse(settings.getString(HOSTNAME));
+    String hostname = bind.orElse(settings.getString(HOSTNAME)).strip();
     if (hostname.isEmpty()) {
       throw new IllegalArgumentException(
           "--bind is empty; give the address of this machine, such as 10.0.0.1");
     }
-    if (!Arguments.Seed.isNode("akka://mesh@" + Addresses.host(hostname) + ":1")) {
+    if (!Addresses.isHost(hostname)) {
       throw new IllegalArgumentException(
           "host name "
               + hostname
-              + ": other nodes can't use it; a name has letters, digits, '-' and '.', but no '_'");
+              + ": other nodes can't use it; a name has letters, digits, '-' and '.', but no '_' and no port");
     }
     if (Addresses.resolve(hostname).filter(InetAddress::isAnyLocalAddress).isPresent()) {
       throw new IllegalArgumentException(
@@ -128,7 +136,7 @@ public final class NodeOptions {
     tls.warnIfInsecure();
     return tls.applyTo(withOthers(node, settings))
         .withAddress(hostname, settings.getInt(PORT))
-        .over(settings.withFallback(ConfigFactory.defaultApplication()));
+        .over(settings.withFallback(ConfigFiles.application()));
   }
 
   /**
@@ -141,16 +149,16 @@ public final class NodeOptions {
   }
 
   /** Returns the settings of {@code --config}. */
-  public Config file() {
-    return file.map(NodeOptions::read).orElseGet(ConfigFactory::empty);
+  public synchronized Config file() {
+    return file.map(this::read).orElseGet(ConfigFactory::empty);
   }
 
   /** Returns whether the options or the file say how to find a running mesh. */
   public boolean namesMesh() {
     Config settings = file();
     return !others.seeds().isEmpty()
-        || !source(settings).equals(OFF)
-        || (settings.hasPath(SEEDS) && !settings.getStringList(SEEDS).isEmpty());
+        || !Values.isOff(source(settings))
+        || (settings.hasPath(SEEDS) && !NodeConfig.seeds(settings).isEmpty());
   }
 
   public boolean hasAddress() {
@@ -174,9 +182,9 @@ public final class NodeOptions {
   private NodeConfig withOthers(NodeConfig node, Config settings) {
     List<String> seeds = others.seeds();
     String found = source(settings);
-    return seeds.isEmpty() && !found.equals(OFF)
+    return seeds.isEmpty() && !Values.isOff(found)
         ? node.withDiscovery(found)
-        : node.withSeeds(seeds.isEmpty() ? seedsOf(settings) : seeds);
+        : node.withSeeds(seeds.isEmpty() ? NodeConfig.seeds(settings) : seeds);
   }
 
   /** Returns the default settings for {@link #load}. */
@@ -184,24 +192,12 @@ public final class NodeOptions {
     return Map.of(HOSTNAME, "127.0.0.1", PORT, port, SEEDS, List.of(seeds));
   }
 
-  private static List<String> seedsOf(Config settings) {
-    return settings.getStringList(SEEDS).stream().map(seed -> seed(SEEDS, seed)).toList();
-  }
-
-  private static String seed(String origin, String address) {
+  private Config read(Path file) {
     try {
-      return new Arguments.Seed().convert(address);
-    } catch (TypeConversionException e) {
-      throw new IllegalArgumentException(origin + ": " + e.getMessage(), e);
-    }
-  }
-
-  private static Config read(Path file) {
-    if (!Files.isReadable(file)) {
-      throw new IllegalArgumentException(file + ": the file does not exist or can't be read");
-    }
-    try {
-      return resolve(ConfigFactory.parseFile(file.toFile()));
+      parsed = parsed.or(() -> Optional.of(ConfigFiles.parse(file)));
+      Config settings = resolve(parsed.orElseThrow());
+      ConfigFiles.checkEncoding(settings);
+      return settings;
     } catch (ConfigException e) {
       throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
     }

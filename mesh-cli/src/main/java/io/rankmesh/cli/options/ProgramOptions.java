@@ -5,6 +5,7 @@ import static io.rankmesh.internal.shell.NativeText.toPortable;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Environment.Ready;
+import io.rankmesh.internal.settings.Values;
 import io.rankmesh.internal.shell.NativeText;
 import io.rankmesh.internal.shell.UserEnvironment;
 import io.rankmesh.topology.Labels;
@@ -43,7 +44,7 @@ public final class ProgramOptions {
       paramLabel = "DIR",
       description =
           "Working directory of the program. Default: the current one, or the host's if it does not exist there.")
-  private Optional<String> directory = Optional.empty();
+  private Optional<Path> directory = Optional.empty();
 
   @Option(
       names = "--file",
@@ -157,6 +158,9 @@ public final class ProgramOptions {
       if (name.isEmpty()) {
         throw new TypeConversionException("must be NAME or NAME=VALUE, but has no name");
       }
+      if (name.chars().anyMatch(Character::isWhitespace)) {
+        throw new TypeConversionException("must have no blank in its name, was \"" + name + '"');
+      }
       return Labels.of(name, parts.length == 2 ? parts[1] : inherited(name));
     }
 
@@ -177,7 +181,7 @@ public final class ProgramOptions {
   static final class ExistingFile implements ITypeConverter<Path> {
     @Override
     public Path convert(String text) {
-      Path file = Path.of(text);
+      Path file = Arguments.parse(text, Values::path);
       if (Files.notExists(file)) {
         throw new TypeConversionException(text + " does not exist");
       }
@@ -192,8 +196,9 @@ public final class ProgramOptions {
     @Override
     public Ready convert(String text) {
       try {
-        return text.startsWith(TCP)
-            ? new Ready.Listening(new Arguments.Port().convert(text.substring(TCP.length())))
+        return Values.keyword(text).startsWith(TCP)
+            ? new Ready.Listening(
+                new Arguments.Port().convert(text.strip().substring(TCP.length())))
             : new Ready.Printed(text);
       } catch (PatternSyntaxException e) {
         throw new TypeConversionException("invalid regular expression: " + e.getMessage());

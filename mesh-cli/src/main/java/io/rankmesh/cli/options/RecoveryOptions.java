@@ -1,7 +1,7 @@
 package io.rankmesh.cli.options;
 
-import com.typesafe.config.Config;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.internal.settings.Settings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -79,13 +79,13 @@ public final class RecoveryOptions {
    *
    * @param settings returns the settings {@code mesh.client}, if they are needed
    */
-  public WorldSpec addTo(WorldSpec spec, Supplier<Config> settings) {
+  public WorldSpec addTo(WorldSpec spec, Supplier<Settings> settings) {
     if (recovery == Recovery.EVICT) {
       return spec;
     }
-    Config client = settings.get();
-    int max = maxRestarts.orElse(client.getInt("max-restarts"));
-    Duration window = restartWindow.orElse(client.getDuration("restart-window"));
+    Settings client = settings.get();
+    int max = maxRestarts.orElse(client.integer("max-restarts", 1, Integer.MAX_VALUE));
+    Duration window = restartWindow.orElse(client.positiveDuration("restart-window"));
     return recovery == Recovery.RESPAWN
         ? spec.withRespawn(max, window)
         : spec.withRestartAll(max, window);

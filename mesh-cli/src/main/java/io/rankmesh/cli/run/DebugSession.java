@@ -42,7 +42,9 @@ final class DebugSession {
     public DebugSession convert(String text) {
       try {
         return new DebugSession(
-            text.equals("driver") ? Optional.empty() : Optional.of(DebugTarget.parse(text)));
+            text.equalsIgnoreCase("driver")
+                ? Optional.empty()
+                : Optional.of(DebugTarget.parse(text)));
       } catch (IllegalArgumentException e) {
         throw new TypeConversionException(
             "must be a number, a rank such as train[2], or driver, was " + text);

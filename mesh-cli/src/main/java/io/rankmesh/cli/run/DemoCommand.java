@@ -88,7 +88,7 @@ public final class DemoCommand implements Callable<Integer> {
     tls.check();
     tls.warnIfInsecure();
     JobWorlds worlds =
-        JobWorlds.withNewId(RunCommand.client(ConfigFactory.empty()).getDuration("grace-period"));
+        JobWorlds.withNewId(RunCommand.client(ConfigFactory.empty()).duration("grace-period"));
     OutputPrinter printer = output.open();
     printer.hostsShareStreams();
     Driver driver =

@@ -9,6 +9,7 @@ import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.TlsOptions;
 import io.rankmesh.internal.launch.LocalMesh;
 import io.rankmesh.internal.settings.Addresses;
+import io.rankmesh.internal.settings.ConfigFiles;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -58,8 +59,7 @@ final class OwnMesh implements RunMesh {
       JobWorlds worlds,
       Consumer<String> messages) {
     this.hosts = hosts;
-    this.settings =
-        settings.withFallback(DEFAULTS).withFallback(ConfigFactory.defaultApplication());
+    this.settings = settings.withFallback(DEFAULTS).withFallback(ConfigFiles.application());
     this.tls = tls;
     this.messages = messages;
     this.port = LoopbackPort.preferring(port);

@@ -16,8 +16,8 @@ import io.rankmesh.http.MeshHttp;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.os.Signals;
+import io.rankmesh.internal.settings.Durations;
 import io.rankmesh.internal.time.RunningTime;
-import io.rankmesh.internal.view.Words;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -210,7 +210,7 @@ final class Run {
   private void stop(StopRequest request) {
     if (stopRequest.isEmpty()) {
       stopRequest = Optional.of(request);
-      String grace = Words.time(worlds.gracePeriod());
+      String grace = Durations.format(worlds.gracePeriod());
       String stopping = "; stopping the job, which has " + grace + " to exit";
       String hint = request.isSignal() ? " (Ctrl-C kills it)" : "";
       request.reason().ifPresent(reason -> messages.say(reason + stopping + hint));

@@ -13,7 +13,9 @@ import io.rankmesh.cli.options.RecoveryOptions;
 import io.rankmesh.cli.output.OutputOptions;
 import io.rankmesh.cli.output.OutputPrinter;
 import io.rankmesh.internal.error.MeshCommands;
+import io.rankmesh.internal.settings.ConfigFiles;
 import io.rankmesh.internal.settings.MissingUnits;
+import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.shell.JvmOptions;
 import io.rankmesh.topology.Shape;
 import java.nio.file.Path;
@@ -294,18 +296,18 @@ public final class RunCommand implements Callable<Integer> {
   }
 
   private JobWorlds worlds(Config settings) {
-    return JobWorlds.withNewId(grace.orElseGet(() -> client(settings).getDuration("grace-period")));
+    return JobWorlds.withNewId(grace.orElseGet(() -> client(settings).duration("grace-period")));
   }
 
   /** Returns the settings of {@code mesh.client}, before there is a node that would check them. */
-  static Config client(Config settings) {
+  static Settings client(Config settings) {
     Config all =
         NodeOptions.overReference(
             ConfigFactory.parseProperties(System.getProperties())
                 .withFallback(settings)
-                .withFallback(ConfigFactory.defaultApplication()));
+                .withFallback(ConfigFiles.application()));
     MissingUnits.check(all);
-    return all.getConfig("mesh.client");
+    return Settings.at(all, "mesh.client");
   }
 
   /**

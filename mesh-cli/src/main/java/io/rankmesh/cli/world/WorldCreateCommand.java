@@ -1,6 +1,5 @@
 package io.rankmesh.cli.world;
 
-import com.typesafe.config.Config;
 import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
@@ -15,6 +14,7 @@ import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.ProgramOptions;
 import io.rankmesh.cli.options.RecoveryOptions;
+import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.internal.view.TextRenderer;
 import io.rankmesh.internal.view.Words;
@@ -104,13 +104,13 @@ public final class WorldCreateCommand extends MeshCommand {
   @Option(
       names = "--label",
       paramLabel = "KEY=VALUE",
-      description = "Label for the world. Repeatable.")
+      description = "Labels for the world, separated by commas. Repeatable.")
   private List<Labels> labels = List.of();
 
   @Option(
       names = "--proc-label",
       paramLabel = "KEY=VALUE",
-      description = "Label for each proc. Repeatable.")
+      description = "Labels for each proc, separated by commas. Repeatable.")
   private List<Labels> procLabels = List.of();
 
   @Mixin private RecoveryOptions recovery;
@@ -176,7 +176,7 @@ public final class WorldCreateCommand extends MeshCommand {
         details -> TextRenderer.world(details, WallClock.now()));
   }
 
-  private WorldSpec spec(Config client) {
+  private WorldSpec spec(Settings client) {
     WorldSpec spec = environment(WorldSpec.named(world.name()).withShape(shape));
     spec = timeout.map(spec::withTimeout).orElse(spec);
     spec = grace.map(spec::withGracePeriod).orElse(spec);

@@ -3,7 +3,6 @@ package io.rankmesh.cli.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rankmesh.topology.Labels;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,21 +19,9 @@ class ArgumentsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "5", "s", "-1s", "1.5s", "5 s", "5d", "0s", "25h", "999999999m"})
+  @ValueSource(strings = {"", "5", "s", "-1s", "1,5s", "5d", "0s", "25h", "999999999m"})
   void refusesAnInvalidTime(String text) {
     assertRefused(Arguments::duration, text, "must be .*, was " + text);
-  }
-
-  @Test
-  void readsALabelUpToTheFirstEqualsSign() {
-    assertThat(Arguments.label("a=b=c")).isEqualTo(Labels.of("a", "b=c"));
-    assertThat(Arguments.label("a=")).isEqualTo(Labels.of("a", ""));
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"", "a", "=a", "="})
-  void refusesALabelWithoutKeyOrEqualsSign(String text) {
-    assertRefused(Arguments::label, text, "must look like key=value, was " + text);
   }
 
   @ParameterizedTest
@@ -44,13 +31,19 @@ class ArgumentsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "-1", "+1", "65536", "99999", "9999999999", "1.5", "http", "٣"})
+  @ValueSource(strings = {"", "-1", "+1", "65536", "99999", "9999999999", "http", "٣"})
   void refusesAnInvalidPort(String text) {
     assertRefused(new Arguments.Port(), text, "must be in 0..65535, was .*");
   }
 
+  @Test
+  void refusesAFraction() {
+    assertRefused(new Arguments.Port(), "1.5", "must be a whole number, was 1.5");
+    assertRefused(new Arguments.Count(), "1.5", "must be a whole number, was 1.5");
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"0", "-1", "x", "1.5", "", "9999999999"})
+  @ValueSource(strings = {"0", "-1", "x", "", "9999999999"})
   void refusesACountBelowOne(String text) {
     assertRefused(new Arguments.Count(), text, "must be at least 1, was " + text);
   }
@@ -63,23 +56,24 @@ class ArgumentsTest {
         "akka://mesh@[::1]:65535"
       })
   void readsTheAddressOfANode(String address) {
-    assertThat(new Arguments.Seed().convert(address)).isEqualTo(address);
+    assertThat(new Arguments.Seeds().convert(address)).isEqualTo(address);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"127.0.0.1:25520", "host.example.org:1", "[::1]:65535"})
   void addsTheNameOfTheMeshToAHostAndPort(String address) {
-    assertThat(new Arguments.Seed().convert(address)).isEqualTo("akka://mesh@" + address);
+    assertThat(new Arguments.Seeds().convert(address)).isEqualTo("akka://mesh@" + address);
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {
         "",
-        "garbage",
-        "127.0.0.1",
+        ",",
+        "25520",
+        "127.0.0.1:",
+        "127.0.0.1.25520",
         "akka://mesh",
-        "akka://mesh@127.0.0.1",
         "akka://mesh@:25520",
         "akka://-@127.0.0.1:25520",
         "akka.tcp://mesh@127.0.0.1:25520",
@@ -90,7 +84,7 @@ class ArgumentsTest {
       })
   void refusesAnAddressThatCanNotBelongToAMesh(String address) {
     assertRefused(
-        new Arguments.Seed(),
+        new Arguments.Seeds(),
         address,
         "must look like 127.0.0.1:25520 or akka://mesh@127.0.0.1:25520, was \\Q" + address + "\\E");
   }

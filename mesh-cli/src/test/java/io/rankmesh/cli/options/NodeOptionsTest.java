@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.launch.NodeConfig;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -132,7 +133,7 @@ class NodeOptionsTest {
   @CsvSource({
     "'akka { ',                           node.conf",
     "'mesh.x = ${nowhere}',               nowhere",
-    "'akka.cluster.seed-nodes = [other]', 'akka.cluster.seed-nodes: must look like 127.0.0.1:25520'"
+    "'akka.cluster.seed-nodes = [25520]', 'akka.cluster.seed-nodes: must look like 127.0.0.1:25520'"
   })
   void namesTheErrorInAFile(String content, String reason) throws Exception {
     String file = file(content);
@@ -156,6 +157,45 @@ class NodeOptionsTest {
   void refusesAnAddressThatOtherNodesCanNotReach(String any) {
     assertThatThrownBy(() -> load(Optional.empty(), "--bind=" + any))
         .hasMessageStartingWith("host name " + any + ": other nodes can't use it");
+  }
+
+  @Test
+  void seedsMayBeAListWithoutPortsInTheOptionAndInTheFile() throws IOException {
+    String seeds = "10.0.0.1, 10.0.0.2:2,::1";
+    String file = file(SEEDS + " = \"" + seeds + "\"");
+
+    for (String option : new String[] {"--seed=" + seeds, "--config=" + file}) {
+      assertThat(load(Optional.empty(), option).getStringList(SEEDS))
+          .containsExactly(
+              "akka://mesh@10.0.0.1:25520", "akka://mesh@10.0.0.2:2", "akka://mesh@[::1]:25520");
+    }
+  }
+
+  @Test
+  void readsAFileAsNotepadSavesIt() throws IOException {
+    String file = file("\uFEFFcity = Zürich \r\nzone = a\t");
+
+    Config config = load(Optional.empty(), "--config", file);
+
+    assertThat(config.getString("city") + "/" + config.getString("zone")).isEqualTo("Zürich/a");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"windows-1252", "UTF-16", "x-UTF-16LE-BOM", "UTF-16LE"})
+  void refusesAFileOrItsIncludeInAnotherEncoding(Charset encoding) throws IOException {
+    Path site = directory.resolve("site.conf");
+    Files.writeString(site, "place {\r\n  city = \"Zürich\"\r\n}\r\n", encoding);
+
+    for (String file : new String[] {site.toString(), file("include \"site.conf\"")}) {
+      assertThatThrownBy(() -> load(Optional.empty(), "--config", file))
+          .hasMessageStartingWith(site + ": the file's encoding is not UTF-8");
+    }
+  }
+
+  @Test
+  void refusesADirectoryAsTheFile() {
+    assertThatThrownBy(() -> load(Optional.empty(), "--config", directory.toString()))
+        .hasMessageStartingWith(directory + ": ");
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.rankmesh.internal.client;
 
-import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.MeshException;
 import io.rankmesh.internal.concurrent.Futures;
@@ -42,7 +41,7 @@ public final class Attachment {
     CompletableFuture<ControlPlaneClient> result = new CompletableFuture<>();
     AtomicBoolean hasReply = new AtomicBoolean();
     CompletableFuture<?>[] attempts =
-        contacts.stream()
+        Addresses.spellings(contacts).stream()
             .map(contact ->
                 attempt(
                     system,
@@ -97,7 +96,9 @@ public final class Attachment {
       String contact,
       List<String> contacts,
       Optional<AddressSource> source) {
-    List<String> others = contacts.stream().filter(other -> !other.equals(contact)).toList();
+    List<String> others =
+        Addresses.spellings(
+            contacts.stream().filter(other -> !Addresses.names(other, contact)).toList());
     List<String> all = Stream.concat(Stream.of(contact), others.stream()).toList();
     return new ControlPlaneClient(system, new ContactPoints(all, source, AwakeClock::instant));
   }
@@ -115,12 +116,12 @@ public final class Attachment {
   }
 
   /**
-   * Checks the arguments of an attach request.
+   * Checks the arguments of an attach request, and returns the full addresses of the contacts.
    *
    * @throws IllegalArgumentException if the ActorSystem cannot be reached from outside or has an
    *     unsupported setting, or a contact is not the address of a node
    */
-  public static void check(ActorSystem<?> system, List<String> contacts) {
+  public static List<String> check(ActorSystem<?> system, List<String> contacts) {
     if (system.address().hasLocalScope()) {
       throw new IllegalArgumentException(
           "attach: "
@@ -133,19 +134,10 @@ public final class Attachment {
       throw new IllegalArgumentException(
           "attach: no contacts given; specify at least one node of the mesh");
     }
-    contacts.forEach(Attachment::checkContact);
-  }
-
-  private static void checkContact(String contact) {
-    boolean isNode;
     try {
-      isNode = AddressFromURIString.parse(Addresses.node(contact)).hasGlobalScope();
-    } catch (Exception e) { // Scala's MalformedURLException is checked and undeclared.
-      isNode = false;
-    }
-    if (!isNode) {
-      throw new IllegalArgumentException(
-          "attach: a contact must look like akka://mesh@127.0.0.1:25520, was " + contact);
+      return contacts.stream().flatMap(list -> Addresses.seeds(list).stream()).toList();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("attach: a contact " + e.getMessage(), e);
     }
   }
 }

@@ -8,6 +8,7 @@ import io.rankmesh.internal.protocol.OutputSelection;
 import io.rankmesh.internal.settings.ProcStartTimeout;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.settings.ToleratedSilence;
+import io.rankmesh.internal.settings.Values;
 import io.rankmesh.topology.Labels;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -130,7 +131,7 @@ public record ClientSettings(
         in.texts("code").stream().map(Path::of).toList(),
         in.texts("files").stream().map(Path::of).toList(),
         in.texts("variables"),
-        List.of(in.text("accept-change").split("[, ]+")),
+        Values.list(Values.keyword(in.text("accept-change")).replace(' ', ',')),
         Debugging.from(root));
   }
 

@@ -23,12 +23,12 @@ import java.util.regex.Pattern;
  * are listed without a port.
  */
 public final class AddressSource {
-  private static final int DEFAULT_PORT = 25520;
+
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int LAST_PORT = 65_535;
 
   private static final Pattern FORM =
-      Pattern.compile("(dns|config|kubernetes):([^:]+?)\\.?(?::([1-9]\\d{0,4}))?");
+      Pattern.compile("(?i)(dns|config|kubernetes):\\s*([^:\\s][^:]*?)\\.?(?::([1-9]\\d{0,4}))?");
 
   private final String text;
   private final Method method;
@@ -66,9 +66,9 @@ public final class AddressSource {
    * @throws IllegalArgumentException if the text has another form, or if Akka Discovery is missing
    */
   public static AddressSource parse(String text) {
-    Matcher form = FORM.matcher(text);
+    Matcher form = FORM.matcher(text.strip());
     boolean hasPort = form.matches() && form.group(3) != null;
-    int port = hasPort ? Integer.parseInt(form.group(3)) : DEFAULT_PORT;
+    int port = hasPort ? Integer.parseInt(form.group(3)) : Addresses.DEFAULT_PORT;
     if (!form.matches() || port > LAST_PORT) {
       throw new IllegalArgumentException(
           "discovery must be dns:NAME, config:NAME or kubernetes:SELECTOR, with :PORT at the end if"
@@ -82,7 +82,7 @@ public final class AddressSource {
           method == Method.DNS && Lookup.isValidSrv(name)
               ? Lookup.parseSrv(name)
               : Lookup.create(name);
-      return new AddressSource(text, method, lookup, port);
+      return new AddressSource(text.strip(), method, lookup, port);
     } catch (NoClassDefFoundError e) {
       throw new IllegalArgumentException(text + " needs akka-discovery; add that dependency", e);
     }

@@ -6,6 +6,7 @@ import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.DowningProviders;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.settings.ToleratedSilence;
+import io.rankmesh.internal.settings.Values;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +43,7 @@ public record DiscoverySettings(
     Settings settings = Settings.at(config, "mesh.discovery");
     return new DiscoverySettings(
         Optional.of(settings.text("source"))
-            .filter(source -> !source.equals("off"))
+            .filter(source -> !Values.isOff(source))
             .map(AddressSource::parse),
         config.getStringList(SEEDS),
         nodes(config),

@@ -15,6 +15,7 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.Precedence.Standing;
 import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.downing.ProcessProbe;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.DowningProviders;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.Timers;
@@ -111,7 +112,11 @@ public final class RivalClusters {
 
   private void onCheck(Timers<Command> timers) {
     for (ClusterNode member : members()) {
-      Optional.ofNullable(missing.remove(member.address())).ifPresent(ProcessProbe::close);
+      for (String seed : List.copyOf(missing.keySet())) {
+        if (Addresses.names(seed, member.address())) {
+          Optional.ofNullable(missing.remove(seed)).ifPresent(ProcessProbe::close);
+        }
+      }
     }
     if (missing.isEmpty()) {
       timers.cancelAll();
@@ -126,9 +131,11 @@ public final class RivalClusters {
    */
   private void call(String seed, ProcessProbe port, ClusterNode own) {
     if (port.ask() == ProcessProbe.Result.OPEN) {
-      var _ =
-          SeedDiagnosis.firstToRespond(system, List.of(path(seed)), INTERVAL)
-              .thenRun(() -> send(seed, new Meet(own)));
+      for (String node : Addresses.spellings(List.of(seed))) {
+        var _ =
+            SeedDiagnosis.firstToRespond(system, List.of(path(node)), INTERVAL)
+                .thenRun(() -> send(node, new Meet(own)));
+      }
     }
   }
 

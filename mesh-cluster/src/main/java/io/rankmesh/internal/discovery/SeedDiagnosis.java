@@ -143,12 +143,13 @@ public final class SeedDiagnosis {
   }
 
   private CompletableFuture<Optional<String>> addressProblem(Address seed) {
-    return firstToRespond(List.of(seed))
+    List<String> spellings = Addresses.spellings(List.of(seed.toString()));
+    return firstToRespond(spellings.stream().map(AddressFromURIString::parse).toList())
         .exceptionallyCompose(noResponse ->
             CompletableFuture.supplyAsync(() -> addresses(seed), blocking)
                 .thenCompose(this::firstToRespond))
         .thenApply(found ->
-            found.equals(seed)
+            Addresses.names(seed.toString(), found.toString())
                 ? Optional.<String>empty()
                 : Optional.of("whose node has a different address; use " + found))
         .exceptionally(noResponse ->

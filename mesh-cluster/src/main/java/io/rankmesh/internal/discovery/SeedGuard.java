@@ -1,7 +1,6 @@
 package io.rankmesh.internal.discovery;
 
 import akka.Done;
-import akka.actor.Address;
 import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -13,6 +12,7 @@ import com.typesafe.config.Config;
 import io.rankmesh.internal.discovery.Outsiders.Seed;
 import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.downing.ProcessProbe;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.DowningProviders;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.time.AwakeClock;
@@ -108,10 +108,12 @@ public final class SeedGuard {
     return guard.cleared.copy();
   }
 
-  /** Returns the addresses of the configured seed nodes. */
+  /** Returns the addresses of the configured seed nodes, with this node as it spells itself. */
   static List<String> seeds(ActorSystem<?> system) {
+    String self = system.address().toString();
     return system.settings().config().getStringList(DiscoverySettings.SEEDS).stream()
         .map(seed -> AddressFromURIString.parse(seed).toString())
+        .map(seed -> Addresses.names(seed, self) ? self : seed)
         .distinct()
         .toList();
   }
@@ -119,8 +121,9 @@ public final class SeedGuard {
   private Watched watch(String seed) {
     return new Watched(
         ProcessProbe.ofMovable(AddressFromURIString.parse(seed)),
-        new Poll(
-            () -> SeedDiagnosis.firstToRespond(system, List.of(seed + JOINER), REPLY_TIMEOUT)));
+        new Poll(() ->
+            SeedDiagnosis.firstToRespond(
+                system, Addresses.spellings(List.of(seed + JOINER)), REPLY_TIMEOUT)));
   }
 
   private Behavior<Check> running(Timers<Check> timers) {
@@ -152,7 +155,7 @@ public final class SeedGuard {
         ClusterState.members(cluster.state()).map(it -> it.address().toString()).toList();
     Map<String, Seed> seen = new HashMap<>();
     others.forEach((address, seed) -> {
-      if (!members.contains(address)) {
+      if (members.stream().noneMatch(member -> Addresses.names(address, member))) {
         seen.put(address, stateOf(seed));
       }
     });
@@ -170,8 +173,7 @@ public final class SeedGuard {
   }
 
   private void join(List<String> seeds) {
-    List<Address> nodes = seeds.stream().map(AddressFromURIString::parse).toList();
-    cluster.manager().tell(new JoinSeedNodes(nodes));
+    cluster.manager().tell(new JoinSeedNodes(LocalhostSeeds.addresses(system, seeds)));
   }
 
   private void warn(String reason, long nowNs) {

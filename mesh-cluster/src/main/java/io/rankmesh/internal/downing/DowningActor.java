@@ -22,6 +22,7 @@ import com.typesafe.config.Config;
 import io.rankmesh.internal.downing.DowningStrategy.Wait;
 import io.rankmesh.internal.downing.PartitionDecision.Unreachable;
 import io.rankmesh.internal.error.MeshCommands;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.ProtocolMessage;
 import java.time.Duration;
@@ -239,7 +240,11 @@ public final class DowningActor extends AbstractActorWithTimers {
     }
     if (lacksControlPlane() && !hasMeshStopped) {
       Consumer<String> call = call();
-      var _ = seeds.get().thenAccept(nodes -> nodes.forEach(call)); // the next call retries
+      var _ =
+          seeds
+              .get()
+              .thenAccept(
+                  nodes -> Addresses.spellings(nodes).forEach(call)); // the next call retries
     }
   }
 

@@ -5,8 +5,8 @@ import akka.actor.Deploy;
 import akka.actor.Props;
 import akka.cluster.DowningProvider;
 import com.typesafe.config.Config;
+import io.rankmesh.internal.protocol.Timeouts;
 import io.rankmesh.internal.settings.MeshProps;
-import io.rankmesh.internal.settings.Settings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +26,7 @@ import scala.jdk.javaapi.DurationConverters;
  * akka.cluster.split-brain-resolver.stable-after} and {@code akka.cluster.down-removal-margin}.
  */
 public final class MeshDowning extends DowningProvider {
+  private static final String STABLE_AFTER = "akka.cluster.split-brain-resolver.stable-after";
   private static final String MARGIN = "down-removal-margin";
 
   private final Duration stableAfter;
@@ -56,8 +57,11 @@ public final class MeshDowning extends DowningProvider {
    */
   public MeshDowning(ActorSystem system) {
     Config config = system.settings().config();
-    this.stableAfter =
-        Settings.at(config, "akka.cluster.split-brain-resolver").positiveDuration("stable-after");
+    this.stableAfter = config.getDuration(STABLE_AFTER); // Akka's setting, so Akka's forms
+    if (!stableAfter.isPositive() || !Timeouts.limited(stableAfter).equals(stableAfter)) {
+      throw new IllegalArgumentException(
+          STABLE_AFTER + " must be longer than 0 and at most 10 d, was " + stableAfter);
+    }
 
     Config cluster = config.getConfig("akka.cluster");
     this.seeds = () -> CompletableFuture.completedFuture(cluster.getStringList("seed-nodes"));

@@ -8,6 +8,7 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.MeshSetup;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.internal.downing.Leases;
+import io.rankmesh.internal.settings.ConfigFiles;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -51,7 +52,7 @@ public final class LocalMesh implements AutoCloseable {
    * @param types actor types that can be spawned, in addition to those registered on the class path
    */
   public static LocalMesh start(ActorType<?, ?>... types) {
-    return start(1, ConfigFactory.defaultApplication(), types);
+    return start(1, ConfigFiles.application(), types);
   }
 
   /**

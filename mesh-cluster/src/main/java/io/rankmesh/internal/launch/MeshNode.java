@@ -24,6 +24,7 @@ import io.rankmesh.agent.HostAgent;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodeSettings;
 import io.rankmesh.internal.concurrent.Lifetime;
+import io.rankmesh.internal.discovery.LocalhostSeeds;
 import io.rankmesh.internal.discovery.RivalClusters;
 import io.rankmesh.internal.discovery.SeedGuard;
 import io.rankmesh.internal.downing.ClusterState;
@@ -94,6 +95,7 @@ public final class MeshNode implements Extension {
   private MeshNode(ActorSystem<?> system) {
     UnsupportedSettings.check(system.settings().config());
     this.system = system;
+    LocalhostSeeds.join(system);
     // Start the guard first, because Akka's timeout for the seed nodes is already running.
     this.seedsCleared = SeedGuard.start(system, () -> ping(system));
     this.actorTypes = actorTypes(system);

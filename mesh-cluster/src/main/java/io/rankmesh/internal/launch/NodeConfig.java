@@ -14,9 +14,11 @@ import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.settings.Addresses;
+import io.rankmesh.internal.settings.ConfigFiles;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.settings.ToleratedSilence;
 import io.rankmesh.internal.settings.UnsupportedSettings;
+import io.rankmesh.internal.settings.Values;
 import io.rankmesh.internal.store.core.Voters;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +84,7 @@ public final class NodeConfig {
           """);
 
   private static final String TLS = "mesh.tls";
-  private static final String AUTO = "auto";
+
   private static final String TRANSPORT = "akka.remote.artery.transport";
 
   /**
@@ -222,7 +225,7 @@ public final class NodeConfig {
     }
     chosen =
         chosen.withFallback(ConfigFactory.parseMap(Map.of(DiscoverySettings.NODES, nodes(known))));
-    if (known.hasPath(DISCOVERY) && !known.getString(DISCOVERY).equals(OFF)) {
+    if (discovers(known)) {
       chosen =
           chosen
               .withFallback(DISCOVERED)
@@ -237,36 +240,83 @@ public final class NodeConfig {
         .withFallback(admission(all));
   }
 
-  private static Config canonicalAddresses(Config known) {
+  private static boolean discovers(Config known) {
+    return known.hasPath(DISCOVERY) && !Values.isOff(known.getString(DISCOVERY));
+  }
+
+  private Config canonicalAddresses(Config known) {
     Map<String, Object> addresses = new HashMap<>();
+    String host = "";
     if (known.hasPath(DiscoverySettings.HOSTNAME)) {
-      addresses.put(
-          DiscoverySettings.HOSTNAME, Addresses.host(known.getString(DiscoverySettings.HOSTNAME)));
+      host = Addresses.host(known.getString(DiscoverySettings.HOSTNAME));
+      addresses.put(DiscoverySettings.HOSTNAME, host);
     }
-    String seeds = DiscoverySettings.SEEDS;
-    if (known.hasPath(seeds) && known.getValue(seeds) instanceof ConfigObject numbered) {
+    String path = DiscoverySettings.SEEDS;
+    if (!known.hasPath(path)) {
+      return ConfigFactory.parseMap(addresses);
+    }
+    List<String> seeds = seeds(known);
+    // The control plane nodes count their seeds and find themselves among them, so they can't try
+    // two spellings, as other nodes do.
+    if (roles.contains(MeshRoles.SYSTEM)
+        && !Addresses.isLocalhost(host)
+        && DiscoverySettings.isStandalone(
+            known.withValue(path, ConfigValueFactory.fromIterable(seeds)))) {
+      seeds = seeds.stream().map(Addresses::withoutLocalhost).toList();
+    }
+    if (known.getValue(path) instanceof ConfigObject numbered) {
       // Keep the seeds as numbered keys, the form that a list has in system properties. Akka
       // refuses a change of that type.
-      numbered.forEach((index, seed) ->
-          addresses.put(seeds + "." + index, Addresses.node(String.valueOf(seed.unwrapped()))));
-    } else if (known.hasPath(seeds)) {
-      addresses.put(seeds, Addresses.nodes(known.getStringList(seeds)));
+      List<String> keys =
+          numbered.keySet().stream().sorted(Comparator.comparing(Integer::valueOf)).toList();
+      for (int i = 0; i < seeds.size(); i++) {
+        int beyond = i - keys.size() + 1; // a value may list several seeds
+        String key =
+            beyond > 0 ? String.valueOf(Integer.parseInt(keys.getLast()) + beyond) : keys.get(i);
+        addresses.put(path + "." + key, seeds.get(i));
+      }
+    } else {
+      addresses.put(path, seeds);
     }
     return ConfigFactory.parseMap(addresses);
   }
 
+  /**
+   * Returns the full addresses of the configured seeds, which may have the forms of {@code --seed}.
+   *
+   * @throws IllegalArgumentException if one is invalid
+   */
+  public static List<String> seeds(Config config) {
+    String path = DiscoverySettings.SEEDS;
+    Config properties = ConfigFactory.parseProperties(System.getProperties());
+    if (properties.hasPath(path) && !(properties.getValue(path) instanceof ConfigObject)) {
+      throw new IllegalArgumentException(
+          "-D%s: Akka takes a list only with an index; write -D%1$s.0=%s for an application, and use --seed for a command"
+              .formatted(path, properties.getString(path)));
+    }
+    List<String> seeds = Settings.at(config, "akka.cluster").names("seed-nodes");
+    try {
+      return seeds.stream().map(Addresses::seed).toList();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(path + ": " + e.getMessage(), e);
+    }
+  }
+
   private static Config debugging(Config all) {
-    return all.getBoolean("mesh.debug.enabled")
+    return Settings.at(all, "mesh.debug").flag("enabled")
         ? ConfigFactory.parseResources("mesh-debug.conf")
         : ConfigFactory.empty();
   }
 
+  /** Returns the settings of the transport, and one spelling of a keyword in {@code mesh.tls}. */
   private static Config transport(Config all) {
-    return switch (all.getString(TLS)) {
-      case OFF -> ConfigFactory.empty();
-      case AUTO -> defaultTransport(all);
-      default -> TlsKeys.in(Path.of(all.getString(TLS))).settings();
-    };
+    String tls = all.getString(TLS);
+    if (Values.isOff(tls)) {
+      return ConfigFactory.parseMap(Map.of(TLS, OFF));
+    }
+    return Values.isAuto(tls) || Values.isOn(tls)
+        ? defaultTransport(all).withValue(TLS, ConfigValueFactory.fromAnyRef("auto"))
+        : TlsKeys.in(Settings.at(all, "mesh").path("tls")).settings();
   }
 
   /**
@@ -350,7 +400,7 @@ public final class NodeConfig {
 
   /** Returns the default number of control plane nodes. */
   private int nodes(Config known) {
-    if (known.hasPath(DISCOVERY) && !known.getString(DISCOVERY).equals(OFF)) {
+    if (discovers(known)) {
       return DISCOVERED_NODES;
     }
     return roles.contains(MeshRoles.SYSTEM)
@@ -364,7 +414,7 @@ public final class NodeConfig {
    * Returns the complete configuration, on top of the application.conf on the class path, if any.
    */
   public Config load() {
-    return over(ConfigFactory.defaultApplication());
+    return over(ConfigFiles.application());
   }
 
   /**

@@ -23,6 +23,7 @@ import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.settings.ProcStartTimeout;
+import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.subprocess.environment.ProcEnvironment;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.WallClock;
@@ -41,7 +42,6 @@ import java.util.function.IntConsumer;
 
 /** The ActorSystem and the agents of the procs of a JVM. */
 final class ProcNode {
-  private static final String CLUSTER_MEMBER = "mesh.proc.cluster-member";
 
   /**
    * A proc diagnoses its connection if its host has not replied within the start timeout divided by
@@ -53,10 +53,10 @@ final class ProcNode {
 
   /** Starts the node of a proc. Blocks until it is a member of the cluster, if it has to be. */
   static ActorSystem<Void> start(ClusterNode host, Config application) {
-    if (!ConfigFactory.defaultOverrides()
-        .withFallback(application)
-        .withFallback(ConfigFactory.defaultReference())
-        .getBoolean(CLUSTER_MEMBER)) {
+    if (!isClusterMember(
+        ConfigFactory.defaultOverrides()
+            .withFallback(application)
+            .withFallback(ConfigFactory.defaultReference()))) {
       // Avoid the nodes' ephemeral ports: Akka considers a proc at a removed node's port dead.
       return create(host, NodeConfig.detached(), Optional.of(PortRange.DEFAULT), application);
     }
@@ -150,7 +150,7 @@ final class ProcNode {
             settings.mode(),
             new Incarnation(environment.incarnation(), uid),
             node,
-            config.getBoolean(CLUSTER_MEMBER) ? new ClusterNode(node, uid) : environment.host(),
+            isClusterMember(config) ? new ClusterNode(node, uid) : environment.host(),
             ProcessHandle.current().pid(),
             HostSettings.from(config).labels(),
             types,
@@ -163,5 +163,9 @@ final class ProcNode {
             onTerminated);
     return system.systemActorOf(
         ProcAgent.create(setup), ProcAddress.JVM_AGENT + suffix, MeshProps.AGENT);
+  }
+
+  private static boolean isClusterMember(Config config) {
+    return Settings.at(config, "mesh.proc").flag("cluster-member");
   }
 }

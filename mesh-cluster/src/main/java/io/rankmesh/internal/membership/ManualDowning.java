@@ -15,6 +15,7 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.SeedDiagnosis;
 import io.rankmesh.internal.downing.ClusterState;
 import io.rankmesh.internal.downing.Leases;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.wire.TypedSelection;
 import io.rankmesh.protocol.ProtocolMessage;
@@ -96,7 +97,9 @@ public final class ManualDowning {
     for (String node : nodes) {
       Optional<Member> member = member(state, node);
       List<ClusterNode> awaited =
-          Leases.get(system).awaited().stream().filter(host -> isAt(host.address(), node)).toList();
+          Leases.get(system).awaited().stream()
+              .filter(host -> Addresses.names(node, host.address()))
+              .toList();
       if (member.filter(state.getUnreachable()::contains).isEmpty() && awaited.isEmpty()) {
         String cause = member.isPresent() ? "is reachable from" : "is not in the cluster of";
         String refusal = "node %s %s %s".formatted(node, cause, cluster.selfAddress());
@@ -115,11 +118,9 @@ public final class ManualDowning {
   }
 
   private static Optional<Member> member(CurrentClusterState state, String node) {
-    return members(state).filter(member -> isAt(member.address().toString(), node)).findFirst();
-  }
-
-  private static boolean isAt(String address, String node) {
-    return address.equals(node) || address.endsWith("@" + node);
+    return members(state)
+        .filter(member -> Addresses.names(node, member.address().toString()))
+        .findFirst();
   }
 
   /**

@@ -2,6 +2,7 @@ package io.rankmesh.internal.recorder;
 
 import com.typesafe.config.Config;
 import io.rankmesh.internal.settings.Settings;
+import io.rankmesh.internal.settings.Values;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -15,7 +16,7 @@ record HistorySettings(Optional<Duration> sampleInterval, int maxFinishedWorlds,
   static HistorySettings from(Config root) {
     Settings in = Settings.at(root, "mesh.history");
     return new HistorySettings(
-        in.text("sample-interval").equals("off")
+        Values.isOff(in.text("sample-interval"))
             ? Optional.empty()
             : Optional.of(in.positiveDuration("sample-interval")),
         in.integer("max-finished-worlds", 0, 10_000),

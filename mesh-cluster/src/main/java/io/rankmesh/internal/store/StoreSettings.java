@@ -5,6 +5,7 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.settings.DowningProviders;
 import io.rankmesh.internal.settings.Settings;
+import io.rankmesh.internal.settings.Values;
 import io.rankmesh.internal.store.core.Voters;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +29,6 @@ public record StoreSettings(
     int voters) {
 
   private static final String DIRECTORY = "mesh.store.directory";
-  private static final String OFF = "off";
 
   /** Returns the subdirectory of a store in which the worlds' jars are kept. */
   public static Path code(Path directory) {
@@ -42,13 +42,13 @@ public record StoreSettings(
    */
   public static StoreSettings from(Config root) {
     Settings in = Settings.at(root, "mesh.store");
-    String directory = in.text("directory");
+    boolean hasDirectory = !Values.isOff(in.text("directory"));
     return new StoreSettings(
-        directory.equals(OFF) ? Optional.empty() : Optional.of(Path.of(directory)),
+        hasDirectory ? Optional.of(in.path("directory")) : Optional.empty(),
         in.positiveDuration("advanced.retry-interval"),
         in.positiveDuration("advanced.warning-interval"),
         in.positiveDuration("advanced.tombstone-retention"),
-        voters(root, !directory.equals(OFF)));
+        voters(root, hasDirectory));
   }
 
   private static int voters(Config root, boolean hasDirectory) {

@@ -31,6 +31,21 @@ class NodeConfigTest {
   }
 
   @Test
+  void aControlPlaneNodeFindsItselfAmongSeedsAtLocalhost() {
+    List<String> seeds = List.of("localhost:1", "localhost:2", "localhost:3");
+
+    for (String host : List.of("127.0.0.1", "localhost")) {
+      Config config =
+          NodeConfig.withRoles(MeshRoles.SYSTEM).withAddress(host, 2).withSeeds(seeds).load();
+
+      assertThat(config.getStringList("akka.cluster.seed-nodes"))
+          .hasSize(3)
+          .contains("akka://mesh@" + host + ":2");
+      assertThat(config.getInt("mesh.control-plane-nodes")).isEqualTo(3);
+    }
+  }
+
+  @Test
   void theApplicationOverridesTheProgramsTuning() {
     Config config =
         NodeConfig.withRoles()

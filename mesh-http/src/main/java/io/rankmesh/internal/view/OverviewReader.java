@@ -7,6 +7,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.diagnostics.WorldStacks;
 import io.rankmesh.internal.diagnostics.WorldUsage;
 import io.rankmesh.internal.feed.ReplyCache;
+import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
@@ -68,10 +69,8 @@ public final class OverviewReader {
 
   /** Returns how long a command waits for the recorder. */
   static Duration commandTimeout(Mesh mesh) {
-    return mesh.system()
-        .settings()
-        .config()
-        .getDuration("mesh.client.inspect-timeout")
+    return Settings.at(mesh.system().settings().config(), "mesh.client")
+        .positiveDuration("inspect-timeout")
         .multipliedBy(INSPECT_TIMEOUTS);
   }
 

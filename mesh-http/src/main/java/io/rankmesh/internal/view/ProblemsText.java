@@ -1,5 +1,6 @@
 package io.rankmesh.internal.view;
 
+import io.rankmesh.internal.settings.Durations;
 import io.rankmesh.internal.view.ProblemsView.Failure;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
@@ -104,7 +105,7 @@ record ProblemsText(ZoneId zone) {
     }
     return time.toMinutes() == 0
         ? String.format(Locale.ROOT, "%.1f s", time.toMillis() / MILLIS)
-        : Words.time(time);
+        : Durations.format(time);
   }
 
   /** Returns the restarts and how long the world is kept. */
@@ -118,7 +119,7 @@ record ProblemsText(ZoneId zone) {
                 .formatted(
                     restarts.used(),
                     Words.count(restarts.max(), "restart"),
-                    Words.time(Duration.ofMillis(restarts.windowMs()))))
+                    Durations.format(Duration.ofMillis(restarts.windowMs()))))
         .ifPresent(parts::add);
     if (!problems.withoutHost().isEmpty()) {
       parts.add("waiting for a host: %s[%s]".formatted(world.name(), problems.withoutHost()));

@@ -36,6 +36,14 @@ public record RankView(
     Labels labels,
     @JsonIgnore RankCondition state) {
 
+  /** The values of {@code health}: those of procs, and the conditions of ranks that have none. */
+  public static final List<String> HEALTHS =
+      Stream.concat(
+              Stream.of(ProcHealth.class.getPermittedSubclasses()).map(Words::constantOf),
+              Stream.of(RankCondition.values()).map(RankCondition::name))
+          .distinct()
+          .toList();
+
   /** A rank with its latest resource usage. */
   public record WithUsage(@JsonUnwrapped RankView rank, RankUsage usage) {}
 

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.view;
 
+import io.rankmesh.internal.settings.Sizes;
 import io.rankmesh.service.ServiceNode;
 import io.rankmesh.service.ServiceStatus;
 import io.rankmesh.service.ServiceStatus.Replica;
@@ -47,7 +48,7 @@ final class ServiceText {
   }
 
   private static Table.Quantity size(long bytes) {
-    return new Table.Quantity(Measures.bytes((double) bytes));
+    return new Table.Quantity(Sizes.format((double) bytes));
   }
 
   private static String replicas(ServiceStatus service) {

@@ -2,6 +2,7 @@ package io.rankmesh.internal.view;
 
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.internal.diagnostics.Activity;
+import io.rankmesh.internal.settings.Durations;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -228,7 +229,7 @@ record StacksText(boolean full) {
 
   private static String time(long millis) {
     Duration time = Duration.ofMillis(millis);
-    return time.toMinutes() < 2 ? time.toSeconds() + " s" : Words.time(time);
+    return time.toMinutes() < 2 ? time.toSeconds() + " s" : Durations.format(time);
   }
 
   private static String range(Object from, Object to) {

@@ -6,6 +6,7 @@ import io.rankmesh.internal.diagnostics.LinkStats;
 import io.rankmesh.internal.diagnostics.MeshLinks.NodeLinks;
 import io.rankmesh.internal.diagnostics.WorldTimeline.TimelineEntry;
 import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
+import io.rankmesh.internal.settings.Durations;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
@@ -177,7 +178,7 @@ public final class TextRenderer {
           dateTime(entry.from()),
           entry.kind(),
           entry.ranks().isEmpty() ? "-" : entry.ranks(),
-          entry.text() + (length.toSeconds() == 0 ? "" : " (" + Words.time(length) + ")"));
+          entry.text() + (length.toSeconds() == 0 ? "" : " (" + Durations.format(length) + ")"));
     }
     String earlier =
         history.omitted() == 0 ? "" : "\nand " + Words.count(history.omitted(), "earlier event");
@@ -224,7 +225,7 @@ public final class TextRenderer {
           proc.proc(),
           proc.hostNode().map(Words::address).orElse("-"),
           proc.pid(),
-          proc.uptimeMs().map(Duration::ofMillis).map(Words::time).orElse("-"),
+          proc.uptimeMs().map(Duration::ofMillis).map(Durations::format).orElse("-"),
           UsageText.cell(proc.usage(), Measure.CPU),
           UsageText.cell(proc.usage(), Measure.MEMORY),
           proc.liveActors().map(live -> live + failed).orElse("-"),

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.view;
 
+import io.rankmesh.internal.settings.Durations;
+import io.rankmesh.internal.settings.LabelList;
 import io.rankmesh.topology.Labels;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,20 +45,7 @@ public final class Words {
 
   /** Formats the time between two instants, which may come from different clocks. */
   static String between(Instant from, Instant to) {
-    return time(to.isBefore(from) ? Duration.ZERO : Duration.between(from, to));
-  }
-
-  /** Formats a duration in its two largest units, for example {@code 2m 3s}. */
-  public static String time(Duration time) {
-    if (time.toMinutes() == 0) {
-      return time.toSeconds() + "s";
-    }
-    if (time.toHours() == 0) {
-      return time.toMinutes() + "m " + time.toSecondsPart() + "s";
-    }
-    return time.toDays() == 0
-        ? time.toHours() + "h " + time.toMinutesPart() + "m"
-        : time.toDays() + "d " + time.toHoursPart() + "h";
+    return Durations.format(to.isBefore(from) ? Duration.ZERO : Duration.between(from, to));
   }
 
   /** Returns host and port of a node, such as {@code 10.0.0.1:25520}. */
@@ -71,11 +60,7 @@ public final class Words {
 
   /** Formats labels, for example {@code a=1,b=2}, or a dash if there are none. */
   static String labels(Labels labels) {
-    return labels.entries().isEmpty()
-        ? "-"
-        : labels.entries().entrySet().stream()
-            .map(label -> label.getKey() + "=" + label.getValue())
-            .collect(Collectors.joining(","));
+    return labels.isEmpty() ? "-" : LabelList.format(labels);
   }
 
   /**

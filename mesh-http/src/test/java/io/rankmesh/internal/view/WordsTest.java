@@ -3,6 +3,7 @@ package io.rankmesh.internal.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.RankOutput;
+import io.rankmesh.internal.settings.Durations;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +20,7 @@ class WordsTest {
     "P3DT2H59M, 3d 2h"
   })
   void formatsATimeInItsTwoLargestUnits(Duration time, String text) {
-    assertThat(Words.time(time)).isEqualTo(text);
+    assertThat(Durations.format(time)).isEqualTo(text);
   }
 
   @Test

@@ -19,7 +19,8 @@ public record DebugTarget(Optional<WorldId> world, int rank) {
    *
    * @throws IllegalArgumentException if the text is neither
    */
-  public static DebugTarget parse(String text) {
+  public static DebugTarget parse(String given) {
+    String text = given.strip();
     if (text.matches("\\d{1,9}")) {
       return new DebugTarget(Optional.empty(), Integer.parseInt(text));
     }

@@ -16,7 +16,7 @@ public final class ProcStartTimeout {
    */
   public static Duration from(Config root) {
     Settings in = Settings.at(root, "mesh.host");
-    return in.text(KEY).equals("auto")
+    return Values.isAuto(in.text(KEY))
         ? ToleratedSilence.times(1, root, Duration.ofSeconds(45))
         : in.duration(KEY);
   }

@@ -41,6 +41,7 @@ public final class UnsupportedSettings {
    * @throws IllegalArgumentException naming each unsupported setting, its origin and the remedy
    */
   public static void check(Config config) {
+    ConfigFiles.checkEncoding(config);
     UnsupportedSettings found = new UnsupportedSettings(config);
     found.problems.addAll(MissingUnits.in(config));
     found.checkActors();

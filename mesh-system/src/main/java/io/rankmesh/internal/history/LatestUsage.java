@@ -6,6 +6,7 @@ import io.rankmesh.internal.diagnostics.WorldUsage.Measure;
 import io.rankmesh.internal.diagnostics.WorldUsage.Usage;
 import io.rankmesh.internal.diagnostics.WorldUsage.UsageOutlier;
 import io.rankmesh.internal.history.LeakDetector.Leak;
+import io.rankmesh.internal.settings.Sizes;
 import io.rankmesh.topology.RankSet;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -153,7 +154,7 @@ final class LatestUsage {
               .formatted(
                   Units.rate(leak.bytes(), leak.millis()),
                   Units.duration(leak.millis()),
-                  Units.bytes(requireNonNull(usage.values().get(watched))),
+                  Sizes.format(requireNonNull(usage.values().get(watched))),
                   watched == Measure.HEAP ? "heap" : "memory");
       boolean isAlone = ranks.equals(usage.ranks());
       if (usage.isShared()) {

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.history;
 
+import io.rankmesh.internal.settings.Sizes;
 import java.util.Locale;
 
 /** Formats quantities with two or three significant digits. */
@@ -16,14 +17,9 @@ final class Units {
     return seconds < 7200 ? Math.round(seconds / 60.0) + " min" : number(seconds / 3600.0) + " h";
   }
 
-  static String bytes(double bytes) {
-    double mebibytes = bytes / (1 << 20);
-    return mebibytes < 1000 ? number(mebibytes) + " MiB" : number(mebibytes / 1024) + " GiB";
-  }
-
   static String rate(double bytes, long millis) {
     double perMinute = bytes * 60_000 / millis;
-    return perMinute < MB ? bytes(perMinute * 60) + "/h" : bytes(perMinute) + "/min";
+    return perMinute < MB ? Sizes.format(perMinute * 60) + "/h" : Sizes.format(perMinute) + "/min";
   }
 
   static String percent(double fraction) {

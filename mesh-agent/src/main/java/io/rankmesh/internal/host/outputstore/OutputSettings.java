@@ -18,9 +18,9 @@ public record OutputSettings(
     Path directory, long spoolBytes, Duration retention, Duration shutdownTimeout) {
   public static OutputSettings from(Config root) {
     Settings in = Settings.at(root, "mesh.host.output");
-    String directory = in.text("directory");
+
     return new OutputSettings(
-        directory.isEmpty() ? TemporaryFiles.directory() : Path.of(directory),
+        in.optionalPath("directory").orElseGet(TemporaryFiles::directory),
         in.bytes("spool-size", 32 * 1024, 1L << 40),
         in.positiveDuration("retention"),
         in.duration("shutdown-timeout"));

@@ -6,6 +6,7 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.HostResources;
 import io.rankmesh.internal.protocol.service.ServiceReport;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
@@ -62,7 +63,7 @@ public final class HostPool {
   /** Returns the host at an address such as {@code 10.0.0.1:25520}, with or without its prefix. */
   public Optional<HostNode> named(String address) {
     return on(address)
-        .or(() -> all().stream().filter(h -> h.node().endsWith("@" + address)).findFirst());
+        .or(() -> all().stream().filter(h -> Addresses.names(address, h.node())).findFirst());
   }
 
   /** Returns whether this incarnation of the host is still registered. */
