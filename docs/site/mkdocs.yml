@@ -82,9 +82,9 @@ nav:
       - docs/behaviours.md
       - Decisions:
           - docs/adr/README.md
-          - docs/adr/0008-quorums-and-leases.md
-          - docs/adr/0010-guard-process.md
-          - docs/adr/0013-one-link-per-pair-of-nodes.md
-          - docs/adr/0015-the-control-plane-replicates-its-state.md
-          - docs/adr/0023-silence-alone-creates-no-cluster.md
-          - docs/adr/0024-jobs-exchange-data-over-direct-connections.md
+          - docs/adr/quorums-and-leases.md
+          - docs/adr/guard-process.md
+          - docs/adr/reliable-links.md
+          - docs/adr/replicated-state.md
+          - docs/adr/forming-a-cluster.md
+          - docs/adr/direct-connections.md

@@ -42,7 +42,9 @@ class DocumentationTest {
 
   @Test
   void pagesThatCodeAndConfigurationMentionExist() {
-    assertThat(unresolved(FILES, DOCS_PATH, (file, path) -> pathResolves(path))).isEmpty();
+    Path top = CHECKOUT.resolve("README.md");
+
+    assertThat(unresolved(FILES, DOCS_PATH, (file, path) -> linkResolves(top, path))).isEmpty();
   }
 
   @Test
@@ -71,14 +73,6 @@ class DocumentationTest {
     String[] parts = link.split("#", 2);
     Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
     return Files.exists(target) && (parts.length == 1 || anchors(target).contains(parts[1]));
-  }
-
-  /** Code refers to a decision record by its number alone. */
-  private static boolean pathResolves(String path) {
-    String record = CHECKOUT.resolve(path) + "-";
-    return path.matches(".*/adr/\\d{4}")
-        ? PAGES.stream().anyMatch(page -> page.toString().startsWith(record))
-        : linkResolves(CHECKOUT.resolve("README.md"), path);
   }
 
   /** Returns the anchors that GitHub derives from the headings of a page. */

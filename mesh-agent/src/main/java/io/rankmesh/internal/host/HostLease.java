@@ -4,8 +4,8 @@ import java.time.Duration;
 
 /**
  * A host's permission to run ranks that can be restarted elsewhere. The control plane replaces such
- * ranks only after this lease has expired or was released (docs/adr/0008). Thread-safe; no method
- * blocks.
+ * ranks only after this lease has expired or was released (docs/adr/quorums-and-leases.md).
+ * Thread-safe; no method blocks.
  */
 public interface HostLease {
   /** The result of {@link #remaining} on a host whose ranks no other node can replace. */

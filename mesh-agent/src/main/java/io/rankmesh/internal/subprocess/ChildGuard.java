@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ensures that no child outlives this JVM or its lease (docs/adr/0010). A small shell process,
- * {@code guard.sh}, is notified of each child. It detects the exit of this JVM by EOF on its input.
- * It then kills the children and their descendants. It does the same when their lease expires, even
- * if this JVM is paused.
+ * Ensures that no child outlives this JVM or its lease (docs/adr/guard-process.md). A small shell
+ * process, {@code guard.sh}, is notified of each child. It detects the exit of this JVM by EOF on
+ * its input. It then kills the children and their descendants. It does the same when their lease
+ * expires, even if this JVM is paused.
  *
  * <p>Daemons, and children that are forked but not registered yet, are found by their {@link
  * OrphanReaper#MARK}, which requires {@code /proc}.

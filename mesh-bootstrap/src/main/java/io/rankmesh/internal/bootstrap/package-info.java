@@ -1,6 +1,6 @@
 /**
- * Runs Akka's Cluster Bootstrap in the mesh's own programs (docs/adr/0023), through its public
- * extension points. Code that needs no Akka Management belongs in mesh-cluster.
+ * Runs Akka's Cluster Bootstrap in the mesh's own programs (docs/adr/forming-a-cluster.md), through
+ * its public extension points. Code that needs no Akka Management belongs in mesh-cluster.
  */
 @InternalApi
 package io.rankmesh.internal.bootstrap;

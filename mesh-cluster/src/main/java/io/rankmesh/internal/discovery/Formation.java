@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 
 /**
  * Decides which nodes a starting control plane node tries to join, and whether it may create a
- * cluster instead (docs/adr/0023). To create one, a node with an empty store needs all control
- * plane nodes. A node with stored state needs a majority, and first waits for its former nodes. Not
- * thread-safe.
+ * cluster instead (docs/adr/forming-a-cluster.md). To create one, a node with an empty store needs
+ * all control plane nodes. A node with stored state needs a majority, and first waits for its
+ * former nodes. Not thread-safe.
  */
 final class Formation {
   /** How long a node waits for each node with a lower address to create the cluster first. */

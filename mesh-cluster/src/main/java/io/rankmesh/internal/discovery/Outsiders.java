@@ -9,7 +9,8 @@ import java.util.Set;
 
 /**
  * Decides what a node of an application does about seed nodes that run outside its cluster
- * (docs/adr/0023). Such a seed may be in a cluster that already has a mesh. Not thread-safe.
+ * (docs/adr/forming-a-cluster.md). Such a seed may be in a cluster that already has a mesh. Not
+ * thread-safe.
  */
 final class Outsiders {
   /** How long a seed's machine has to accept or refuse a connection. */

@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides which of two clusters of an application gives way if each has a mesh (docs/adr/0023).
- * Their sizes change, so two judges could disagree and end both. Only one of their representatives
- * therefore judges, and it keeps to its first verdict. Not thread-safe.
+ * Decides which of two clusters of an application gives way if each has a mesh
+ * (docs/adr/forming-a-cluster.md). Their sizes change, so two judges could disagree and end both.
+ * Only one of their representatives therefore judges, and it keeps to its first verdict. Not
+ * thread-safe.
  */
 public final class Precedence {
   /** Size comes first, so that a forgotten process can't end a healthy cluster. */

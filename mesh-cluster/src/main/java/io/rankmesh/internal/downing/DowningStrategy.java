@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides which nodes this node downs after a crash or partition (docs/adr/0008). The side with a
- * quorum downs the others. Each {@link Wait} has a deadline.
+ * Decides which nodes this node downs after a crash or partition (docs/adr/quorums-and-leases.md).
+ * The side with a quorum downs the others. Each {@link Wait} has a deadline.
  */
 final class DowningStrategy {
   private final String self;

@@ -25,7 +25,7 @@ import scala.jdk.javaapi.DurationConverters;
 
 /**
  * The extension that holds this host's lease, its permission to run ranks, and helps other hosts to
- * renew theirs (docs/adr/0008). Works with any downing provider. Thread-safe.
+ * renew theirs (docs/adr/quorums-and-leases.md). Works with any downing provider. Thread-safe.
  */
 public final class Leases implements Extension, HostLease {
   private static final Id ID = new Id();

@@ -19,7 +19,7 @@ import scala.jdk.javaapi.DurationConverters;
 
 /**
  * The downing provider of a standalone mesh. The side with a quorum continues, and any other side
- * waits (docs/adr/0008).
+ * waits (docs/adr/quorums-and-leases.md).
  *
  * <p>Unlike with Akka's provider, no node exits because it is in a minority, and the cluster
  * survives when two nodes die one after the other. The settings are Akka's: {@code

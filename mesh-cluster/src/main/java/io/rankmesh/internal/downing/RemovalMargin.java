@@ -16,7 +16,8 @@ import java.util.function.Predicate;
 
 /**
  * Decides when the ranks and the control plane of a removed node have stopped, in a cluster with
- * Akka's split brain resolver (docs/adr/0008). Times are monotonic, in nanoseconds. Thread-safe.
+ * Akka's split brain resolver (docs/adr/quorums-and-leases.md). Times are monotonic, in
+ * nanoseconds. Thread-safe.
  *
  * <p>The resolver stops a removed host within its removal margin. A paused host can't stop, so its
  * lease must also have expired. Each node that sees a host downed therefore sends a {@link Report}

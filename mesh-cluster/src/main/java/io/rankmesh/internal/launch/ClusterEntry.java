@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How one of the mesh's own programs enters a cluster (docs/adr/0023): with Cluster Bootstrap if it
- * has a discovery source, and otherwise with Akka's seed node process. A control plane node with
- * seeds or a store runs that process through the {@link SeedJoiner}.
+ * How one of the mesh's own programs enters a cluster (docs/adr/forming-a-cluster.md): with Cluster
+ * Bootstrap if it has a discovery source, and otherwise with Akka's seed node process. A control
+ * plane node with seeds or a store runs that process through the {@link SeedJoiner}.
  */
 public final class ClusterEntry {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterEntry.class);

@@ -12,8 +12,8 @@ import java.util.Optional;
 
 /**
  * Decides what a control plane node of a standalone mesh does about the nodes of another mesh
- * (docs/adr/0023). They look for their control plane at this node's address, so its store may be
- * the wrong one. Only an operator's explicit step ends their ranks. Thread-safe.
+ * (docs/adr/forming-a-cluster.md). They look for their control plane at this node's address, so its
+ * store may be the wrong one. Only an operator's explicit step ends their ranks. Thread-safe.
  */
 final class OtherMeshes {
   /** How long a call shows that its sender is still waiting. */

@@ -44,7 +44,7 @@ import scala.jdk.javaapi.DurationConverters;
 /**
  * Translates cluster events for the control plane, until it stops. A removed host may still be
  * running its ranks. It is reported as unreachable until its lease has expired or was released, or
- * its exit is confirmed (docs/adr/0008).
+ * its exit is confirmed (docs/adr/quorums-and-leases.md).
  */
 final class MembershipFeed {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipFeed.class);

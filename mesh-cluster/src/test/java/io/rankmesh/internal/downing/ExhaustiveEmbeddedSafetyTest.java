@@ -25,9 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Checks the waits of an embedded mesh (docs/adr/0008) with the real {@link LeaseExpiry} and {@link
- * RemovalMargin}, for all roles and partitions of up to five nodes. Names with an {@code s} are
- * control plane nodes, names with an {@code h} are hosts, and the others have no role of the mesh.
+ * Checks the waits of an embedded mesh (docs/adr/quorums-and-leases.md) with the real {@link
+ * LeaseExpiry} and {@link RemovalMargin}, for all roles and partitions of up to five nodes. Names
+ * with an {@code s} are control plane nodes, names with an {@code h} are hosts, and the others have
+ * no role of the mesh.
  *
  * <p>Any side may survive, which includes the decision of each strategy of Akka's resolver. If it
  * downs all nodes, none is left to replace a rank.

@@ -12,9 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The messages with which the control plane's nodes replicate their store (docs/adr/0015). The
- * reply to each request is a {@link Status}, also if the node has rejected it. Any message may be
- * lost, repeated or late. Messages from non-members are ignored.
+ * The messages with which the control plane's nodes replicate their store
+ * (docs/adr/replicated-state.md). The reply to each request is a {@link Status}, also if the node
+ * has rejected it. Any message may be lost, repeated or late. Messages from non-members are
+ * ignored.
  */
 public sealed interface StoreMessage extends ProtocolMessage {
   ClusterNode from();

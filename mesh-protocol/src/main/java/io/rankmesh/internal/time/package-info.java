@@ -1,5 +1,5 @@
 /**
- * The clocks of the mesh (docs/adr/0008).
+ * The clocks of the mesh (docs/adr/quorums-and-leases.md).
  *
  * <ul>
  *   <li>Code that waits for others measures with the {@link io.rankmesh.internal.time.AwakeClock},

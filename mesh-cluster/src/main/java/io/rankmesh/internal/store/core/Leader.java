@@ -41,7 +41,7 @@ import java.util.stream.Stream;
  * </ol>
  *
  * <p>A quorum is a majority of the {@link Voters} in a standalone mesh, and all nodes in an
- * application's cluster (docs/adr/0015).
+ * application's cluster (docs/adr/replicated-state.md).
  *
  * <p>It proposes another term when a node joins. A node that has lost its state has also forgotten
  * its promises, so it must only catch up with a leader that others have confirmed since. That is

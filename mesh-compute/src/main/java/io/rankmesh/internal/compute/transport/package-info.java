@@ -1,5 +1,6 @@
 /**
- * Direct TCP connections between nodes, which carry the data of jobs (docs/adr/0024).
+ * Direct TCP connections between nodes, which carry the data of jobs
+ * (docs/adr/direct-connections.md).
  *
  * <p>A connection carries frames from the node that has opened it, and replies in the other
  * direction. All numbers are big-endian.
