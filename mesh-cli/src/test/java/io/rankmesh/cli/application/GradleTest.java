@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
@@ -48,7 +49,14 @@ class GradleTest {
     write("app/src/main/java/Tool.java", "public class Tool { " + MAIN + " }");
     write("app/src/main/resources/weights.txt", "1 2 3");
 
-    Application application = Application.of(directory.resolve("a build"), Optional.empty());
+    Application application =
+        Application.of(
+            new Launch(
+                directory.resolve("a build"),
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                List.of()));
 
     assertThat(application.mainClass()).isEqualTo("Train");
     assertThat(application.classPath()).allMatch(Files::exists);
