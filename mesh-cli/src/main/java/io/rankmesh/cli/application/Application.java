@@ -2,6 +2,7 @@ package io.rankmesh.cli.application;
 
 import io.rankmesh.internal.error.MeshCommands;
 import io.rankmesh.internal.shell.LaunchPaths;
+import java.io.File;
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -16,6 +17,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A user's Java application. */
@@ -23,6 +25,8 @@ public final class Application {
   private static final List<BuildTool> BUILD_TOOLS = List.of(new Maven(), new Gradle());
 
   private static final String HOW_TO_RUN_ANY_PROGRAM = "; to run any program on the ranks: ";
+
+  private static final int MAX_LISTED = 20;
 
   private final Code code;
   private final String mainClass;
@@ -75,7 +79,13 @@ public final class Application {
               ? codeInDirectory(path.toAbsolutePath().normalize())
               : codeInJar(path);
       libraries.addAll(code.libraries());
-      libraries.addAll(ClassPath.parse(launch.namedClassPaths(), System.err::println));
+      // An empty entry comes from an unset variable, and would ship the current directory.
+      List<String> entries =
+          launch.namedClassPaths().stream()
+              .flatMap(text -> Stream.of(text.split(File.pathSeparator)))
+              .filter(entry -> !entry.isEmpty())
+              .toList();
+      libraries.addAll(ClassPath.parse(entries, System.err::println));
     }
     MeshLibraries provided = MeshLibraries.ofDistribution();
     libraries.removeIf(file -> code.own().contains(file) || provided.has(file));
@@ -105,20 +115,35 @@ public final class Application {
   /**
    * Returns the class path of ranks on other machines. It includes the resources beside a source
    * file, and this JVM's module path.
+   *
+   * @param messages learns which resources were selected
    */
-  public List<Path> codeToShip() throws IOException {
+  public List<Path> codeToShip(Consumer<String> messages) throws IOException {
     List<Path> files = new ArrayList<>(code.own());
     if (!code.searched().isEmpty()) {
       Mentions program = Mentions.in(code.own().getFirst());
       Path resources = Build.directory().resolve("resources");
+      List<String> names = new ArrayList<>();
       for (Path directory : code.searched()) {
-        Resources.copy(program, directory, resources);
+        names.addAll(Resources.copy(program, directory, resources));
+      }
+      if (!names.isEmpty() || !program.resourceLookups().isEmpty()) {
+        messages.accept(describeResources(names));
       }
       Stream.of(resources).filter(Files::exists).forEach(files::add);
     }
     files.addAll(code.libraries());
     files.addAll(LaunchPaths.modulePath().toList());
     return files;
+  }
+
+  private static String describeResources(List<String> names) {
+    List<String> listed = names.subList(0, Math.min(names.size(), MAX_LISTED));
+    int others = names.size() - listed.size();
+    return "resources for the ranks: %s%s; if they need others, put those in a directory of their own on --class-path"
+        .formatted(
+            names.isEmpty() ? "none" : String.join(", ", listed),
+            others > 0 ? " and " + others + " more" : "");
   }
 
   /** Deletes what was built for this JVM, as far as possible. */

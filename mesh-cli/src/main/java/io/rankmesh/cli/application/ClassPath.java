@@ -48,9 +48,17 @@ public final class ClassPath {
     return files;
   }
 
+  /**
+   * Returns whether a file can be an entry of a class path, which has no way to escape its
+   * separator.
+   */
+  static boolean canList(Path file) {
+    return !file.toString().contains(File.pathSeparator);
+  }
+
   private static Stream<Path> entries(List<String> texts) {
     return texts.stream()
-        .flatMap(text -> Stream.of(text.split(File.pathSeparator, 0)))
+        .flatMap(text -> Stream.of(text.split(File.pathSeparator, -1)))
         .map(entry -> Path.of(entry).toAbsolutePath().normalize());
   }
 

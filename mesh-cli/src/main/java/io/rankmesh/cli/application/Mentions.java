@@ -1,5 +1,7 @@
 package io.rankmesh.cli.application;
 
+import static java.util.stream.Collectors.joining;
+
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
@@ -8,23 +10,25 @@ import java.lang.classfile.CodeModel;
 import java.lang.classfile.Instruction;
 import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.classfile.constantpool.PoolEntry;
-import java.lang.classfile.constantpool.StringEntry;
 import java.lang.classfile.instruction.ConstantInstruction;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.LabelTarget;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * The names by which a program may look up classes and resources when it runs.
  *
  * @param classes the binary names of the classes that it refers to
- * @param strings its string constants
+ * @param strings its strings, apart from those that it passes straight to the JDK's methods for
+ *     files
  * @param classLookups the names that it gives to {@code Class.forName} and the like
  * @param resourceLookups the names that it gives to {@code getResource} and the like
  */
@@ -35,6 +39,8 @@ record Mentions(
     List<Mentions.Resource> resourceLookups) {
   /** Stands for a computed part of a name, as in the JDK's recipes for joining strings. */
   static final String COMPUTED = "\1";
+
+  private static final Pattern FILE_API = Pattern.compile("java/nio/file/.*|java/io/File.*");
 
   /**
    * @param directory the package against which a relative name is resolved, as a path
@@ -55,9 +61,7 @@ record Mentions(
 
   private void add(ClassModel type) {
     for (PoolEntry entry : type.constantPool()) {
-      if (entry instanceof StringEntry text) {
-        strings.add(text.stringValue());
-      } else if (entry instanceof ClassEntry other) {
+      if (entry instanceof ClassEntry other) {
         classes.add(other.asInternalName().replace('/', '.'));
       }
     }
@@ -67,19 +71,34 @@ record Mentions(
 
   private void add(CodeModel code, String directory) {
     String last = COMPUTED;
+    List<String> sinceCall = new ArrayList<>();
     for (CodeElement element : code) {
       if (element instanceof InvokeInstruction call) {
         addLookup(call, last, directory);
+        if (!FILE_API.matcher(call.owner().asInternalName()).matches()) {
+          strings.addAll(sinceCall);
+        }
+        sinceCall.clear();
       }
       if (element instanceof Instruction instruction) {
         last = textOf(instruction);
+        sinceCall.add(last);
+      } else if (element instanceof LabelTarget) {
+        last = COMPUTED; // another branch may have left another name
       }
     }
+    strings.addAll(sinceCall);
+  }
+
+  /** Returns a pattern for a name, in which each computed part matches the expression. */
+  static Pattern pattern(String name, String computed) {
+    return Pattern.compile(
+        Stream.of(name.split(COMPUTED, -1)).map(Pattern::quote).collect(joining(computed)));
   }
 
   private void addLookup(InvokeInstruction call, String name, String directory) {
     switch (call.name().stringValue()) {
-      case "loadClass" -> classLookups.add(name);
+      case "loadClass", "findClass" -> classLookups.add(name);
       case "forName" -> {
         if (call.owner().name().equalsString("java/lang/Class")) {
           classLookups.add(name);
@@ -93,8 +112,10 @@ record Mentions(
           "getSystemResourceAsStream",
           "getSystemResources" ->
           resourceLookups.add(new Resource(directory, name));
-      case "getBundle" ->
-          resourceLookups.add(new Resource("", name.replace('.', '/') + COMPUTED + ".properties"));
+      case "getBundle" -> {
+        classLookups.add(name + COMPUTED);
+        resourceLookups.add(new Resource("", name.replace('.', '/') + COMPUTED + ".properties"));
+      }
       default -> {}
     }
   }

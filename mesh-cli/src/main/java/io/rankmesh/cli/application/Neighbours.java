@@ -18,8 +18,8 @@ import javax.lang.model.SourceVersion;
 /**
  * Adds the classes beside a source file that the compiler has not seen it use. {@code java}
  * compiles such a class when it is first loaded, but a rank has neither the source nor a compiler.
- * The directory may also hold other programs, so only a program that computes the name of a class
- * gets all of them.
+ * The directory may also hold other programs, so a program gets only those whose names it has or
+ * may compute.
  */
 final class Neighbours {
   /** What surrounds the name of a class in a list of services, in settings and in XML. */
@@ -64,10 +64,23 @@ final class Neighbours {
     }
     Set<String> names = new TreeSet<>(mentions.classes());
     texts.stream().flatMap(AROUND_NAME::splitAsStream).map(String::strip).forEach(names::add);
-    if (mentions.classLookups().stream().anyMatch(name -> name.contains(Mentions.COMPUTED))) {
-      addAll(root, "", names);
+    List<Pattern> computed =
+        mentions.classLookups().stream()
+            .filter(name -> name.contains(Mentions.COMPUTED))
+            .map(name -> Mentions.pattern(name.replaceFirst("\\$.*", ""), ".*"))
+            .toList();
+    if (!computed.isEmpty()) {
+      Set<String> all = new TreeSet<>();
+      addAll(root, "", all);
+      all.stream()
+          .filter(name -> computed.stream().anyMatch(it -> it.matcher(name).matches()))
+          .forEach(names::add);
     }
     names.removeIf(name -> !SourceVersion.isName(name));
+    // The JVM loads the annotations of a package by name.
+    mentions.classes().stream()
+        .filter(SourceVersion::isName)
+        .forEach(name -> names.add(name.substring(0, name.lastIndexOf('.') + 1) + "package-info"));
     return names;
   }
 

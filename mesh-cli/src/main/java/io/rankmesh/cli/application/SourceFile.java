@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.module.ModuleDescriptor;
@@ -54,9 +53,10 @@ final class SourceFile {
       List<SourceText> sources = new ArrayList<>(List.of(new SourceText(file, true)));
       CompilationUnitTree syntax = javac.parse(sources.getFirst());
       Path root = root(file, packageOf(syntax));
-      List<String> classPaths = classPaths(launch);
-      List<Path> libraries = ClassPath.parse(classPaths, messages);
-      List<Path> searched = searched(root, classPaths.isEmpty(), libraries);
+      List<Path> libraries = new ArrayList<>(ClassPath.parse(classPaths(launch), messages));
+      List<Path> searched = searched(root, libraries);
+      libraries.removeAll(searched);
+      searched = searched.stream().filter(ClassPath::canList).toList();
       // A script stands alone, because its directory is one of unrelated commands.
       boolean hasNeighbours = file.toString().endsWith(".java") || !isScript(file);
       javac.search(
@@ -87,16 +87,20 @@ final class SourceFile {
 
   private static List<String> classPaths(Launch launch) {
     return launch.namedClassPaths().isEmpty()
-        ? Stream.ofNullable(System.getenv("CLASSPATH")).filter(text -> !text.isEmpty()).toList()
+        ? List.of(Objects.requireNonNullElse(System.getenv("CLASSPATH"), "."))
         : launch.namedClassPaths();
   }
 
-  /** Returns the root, and the current directory, which is the default class path of java. */
-  private static List<Path> searched(Path root, boolean hasDefaultClassPath, List<Path> libraries) {
-    return Stream.of(root, hasDefaultClassPath ? Path.of("").toAbsolutePath() : root)
+  /**
+   * Returns the root, and those directories of the class path that hold the root or the current
+   * directory. They may hold anything else too, so they are never shipped whole.
+   */
+  private static List<Path> searched(Path root, List<Path> classPath) {
+    Path current = Path.of("").toAbsolutePath();
+    return Stream.concat(
+            Stream.of(root),
+            classPath.stream().filter(entry -> root.startsWith(entry) || current.startsWith(entry)))
         .distinct()
-        .filter(directory -> !libraries.contains(directory))
-        .filter(directory -> !directory.toString().contains(File.pathSeparator))
         .toList();
   }
 

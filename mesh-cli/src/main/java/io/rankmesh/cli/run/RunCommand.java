@@ -251,7 +251,8 @@ public final class RunCommand implements Callable<Integer> {
     Config ofDriver =
         ConfigFactory.parseMap(
                 Map.of(
-                    "code", texts(isShared ? application.codeToShip() : List.of()),
+                    "code",
+                        texts(isShared ? application.codeToShip(System.err::println) : List.of()),
                     "files", texts(programOptions.files()),
                     "variables", programOptions.variableSetting()))
             .atPath("mesh.client")

@@ -113,6 +113,80 @@ class SourceFileTest {
     assertThat(filesIn(shipped)).containsExactly("app/a.txt", "data/1.csv", "data/2.csv");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Class.forName(args.length > 0 ? args[0] : \"Job\")",
+        "java.lang.invoke.MethodHandles.lookup().findClass(args[0])",
+        "java.util.ResourceBundle.getBundle(\"Texts\", java.util.Locale.GERMAN)"
+      })
+  void compilesANeighbourThatALookupMayFind(String lookup) throws IOException {
+    write("Texts_de.java", "class Texts_de {}");
+    Path file = write("Job.java", "void main(String[] args) throws Exception { " + lookup + "; }");
+
+    assertThat(filesIn(classesOf(file))).containsExactly("Job.class", "Texts_de.class");
+  }
+
+  @Test
+  void aNameWithAKnownBeginningLeavesOtherProgramsAlone() throws IOException {
+    write("plugins/Fast.java", "package plugins; class Fast {}");
+    write("plugins/package-info.java", "@Deprecated package plugins;");
+    write("Broken.java", "class Broken { Missing field; }");
+    String source =
+        "void main(String[] a) throws Exception { Class.forName(\"plugins.\" + a[0]); }";
+
+    assertThat(filesIn(classesOf(write("Job.java", source))))
+        .containsExactly("Job.class", "plugins/Fast.class", "plugins/package-info.class");
+    assertThat(messages).isEmpty();
+  }
+
+  @Test
+  void aComputedNameShipsNoFileThatTheProgramDoesNotNameAsAResource() throws IOException {
+    for (String name :
+        List.of("en.json", "credentials.json", "data/1.csv", "data/.2.csv", ".env", "key.pem")) {
+      write(name, "text");
+    }
+    String source =
+        """
+        void main(String[] args) throws Exception {
+          String language = "en";
+          getClass().getResource(language + ".json");
+          getClass().getResource("/data/%s.csv".formatted(args[0]));
+          IO.println(".env");
+          Files.readString(Path.of("key.pem"));
+        }
+        """;
+
+    assertThat(resourcesOf(source)).containsExactly("data/1.csv", "en.json");
+  }
+
+  @Test
+  void shipsAllFilesOfTheConfiguration() throws IOException {
+    write("application.conf", "include \"conf/extra\"");
+    write("application.properties", "a = 1");
+    write(
+        "conf/extra.conf",
+        "include required(\"db.conf\")\ninclude classpath(\"application.conf\")");
+    write("conf/db.conf", "b = 2");
+    write("conf/unused.conf", "c = 3");
+
+    assertThat(resourcesOf("void main() {}"))
+        .containsExactly(
+            "application.conf", "application.properties", "conf/db.conf", "conf/extra.conf");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {".", "..", ":", "absent.jar:"})
+  void theCurrentDirectoryOnTheClassPathIsSearchedButNotShipped(String classPath)
+      throws IOException {
+    classPaths.add(classPath);
+
+    Code code = compile(write("Job.java", "class Job {}"));
+
+    assertThat(code.libraries()).isEmpty();
+    assertThat(code.searched()).hasSize(2).anyMatch(Path.of("").toAbsolutePath()::startsWith);
+  }
+
   @Test
   void aModuleKeepsItsServicesAndTheModulesThatItRequires() throws IOException {
     write(
@@ -190,7 +264,7 @@ class SourceFileTest {
     for (Path file : List.of(pair, write("Job.java", "class Job { Pair pair; }"))) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> compile(file))
-          .withMessageStartingWith(pair + " is not in UTF-8");
+          .withMessageStartingWith(pair + ": the file's encoding is not UTF-8");
     }
   }
 
@@ -259,6 +333,12 @@ class SourceFileTest {
 
   private Path classesOf(Path file) throws IOException {
     return compile(file).own().getFirst();
+  }
+
+  private List<String> resourcesOf(String source) throws IOException {
+    Path shipped = builds.resolve("resources");
+    Resources.copy(Mentions.in(classesOf(write("Job.java", source))), directory, shipped);
+    return filesIn(shipped);
   }
 
   private static List<String> filesIn(Path root) throws IOException {
