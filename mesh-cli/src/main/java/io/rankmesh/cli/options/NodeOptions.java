@@ -57,8 +57,8 @@ public final class NodeOptions {
         paramLabel = "ADDRESS",
         description = {
           "Addresses of nodes, separated by commas: HOST[:PORT] or an Akka address. HOST must match"
-              + " the node's --bind, and PORT is 25520 by default. Repeatable.",
-          "Default: $MESH_SEED, or 127.0.0.1:25520, except for `mesh system`" + " and `mesh run`."
+              + " the node's --bind (localhost also matches 127.0.0.1), and PORT is 25520 by default. Repeatable.",
+          "Default: $MESH_SEED, or 127.0.0.1:25520, except for `mesh system` and `mesh run`."
         },
         converter = Arguments.Seeds.class)
     private List<String> seeds = List.of();
@@ -148,9 +148,18 @@ public final class NodeOptions {
     return load(NodeConfig.detached(), anyPort.withFallback(options), defaults);
   }
 
+  /** Checks a path that may be a variable's, which the converter of its option has not seen. */
+  static Path checked(Path path, String variable) {
+    try {
+      return Values.path(path.toString());
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(variable + " " + e.getMessage(), e);
+    }
+  }
+
   /** Returns the settings of {@code --config}. */
   public synchronized Config file() {
-    return file.map(this::read).orElseGet(ConfigFactory::empty);
+    return file.map(path -> read(checked(path, "MESH_CONFIG"))).orElseGet(ConfigFactory::empty);
   }
 
   /** Returns whether the options or the file say how to find a running mesh. */

@@ -40,13 +40,15 @@ public final class TlsOptions {
    * @throws IllegalArgumentException if the keys can't be used
    */
   public NodeConfig applyTo(NodeConfig node) {
-    return insecure
-        ? node.withoutTls()
-        : directory.map(TlsKeys::in).map(node::withTls).orElse(node);
+    return insecure ? node.withoutTls() : keys().map(node::withTls).orElse(node);
   }
 
   /** Throws if the selected keys can't be used, so that no application starts in vain. */
   public void check() {
-    directory.ifPresent(TlsKeys::in);
+    var _ = keys();
+  }
+
+  private Optional<TlsKeys> keys() {
+    return directory.map(path -> TlsKeys.in(NodeOptions.checked(path, "MESH_TLS")));
   }
 }

@@ -222,9 +222,7 @@ record StacksText(boolean full) {
             .limit(shown)
             .map(frame -> INDENT + "at " + frame)
             .collect(Collectors.joining())
-        + (shown < frames.size()
-            ? INDENT + "and " + (frames.size() - shown) + " more; see --full"
-            : "");
+        + (shown < frames.size() ? INDENT + "and more; see --full" : "");
   }
 
   private static String time(long millis) {

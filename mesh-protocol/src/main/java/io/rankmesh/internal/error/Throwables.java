@@ -59,6 +59,9 @@ public final class Throwables {
   /** Returns the message of the unwrapped exception, or its class if it has none. */
   public static String message(Throwable failure) {
     Throwable cause = unwrap(failure);
+    if (cause instanceof ExceptionInInitializerError && cause.getCause() != null) {
+      return "a class can't be initialized: " + describe(cause.getCause());
+    }
     if (cause instanceof FileSystemException onFile && onFile.getReason() == null) {
       return onFile.getMessage() + ": " + FileErrors.reason(onFile);
     }

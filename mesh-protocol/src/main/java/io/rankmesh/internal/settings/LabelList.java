@@ -17,7 +17,7 @@ public final class LabelList {
 
   /** A second label that follows a blank or semicolon, and would become part of the first. */
   private static final Pattern WITHOUT_COMMA =
-      Pattern.compile("(?<!\\\\)[;\\s](?=[A-Za-z_][\\w./-]*=)");
+      Pattern.compile("(?<!\\\\)[;\\s](?=\\s*[\\w./-]+\\s*=)");
 
   private LabelList() {}
 
@@ -38,18 +38,23 @@ public final class LabelList {
 
   private static Labels label(String item, String form, String text) {
     String[] parts = item.split("=", 2);
-    String key = parts[0].strip();
+    String key = strip(parts[0]);
     // The selectors of Kubernetes, key!=value and key==value, would match nothing.
     Values.require(
         parts.length == 2 && !key.isEmpty() && !key.endsWith("!") && !parts[1].startsWith("="),
         form,
         text);
-    String value = parts[1].strip();
+    String value = strip(parts[1]);
     Values.require(
         !WITHOUT_COMMA.matcher(value).find(),
         "have commas between labels, or \\ before a blank or semicolon in a value",
         text);
     return Labels.of(key, value.replaceAll("\\\\([,;\\s])", "$1"));
+  }
+
+  /** Also removes no-break spaces, which text from a web page or a chat may have. */
+  private static String strip(String text) {
+    return text.replaceAll("^[\\h\\v]+|[\\h\\v]+$", "");
   }
 
   /**

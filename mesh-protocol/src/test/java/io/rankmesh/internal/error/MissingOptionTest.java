@@ -28,6 +28,14 @@ class MissingOptionTest {
   }
 
   @Test
+  void aFailedInitializerNamesItsCause() {
+    var denied = new UnsupportedOperationException("sun.misc.Unsafe::objectFieldOffset");
+
+    assertThat(Throwables.message(new ExceptionInInitializerError(denied)))
+        .contains("sun.misc.Unsafe");
+  }
+
+  @Test
   void namesAMissingModule() {
     assertThat(MissingOption.of(catchThrowable(() -> Class.forName("jdk.incubator.vector.Vector"))))
         .contains("--add-modules=jdk.incubator.vector");
