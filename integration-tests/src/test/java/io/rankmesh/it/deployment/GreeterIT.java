@@ -19,13 +19,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 class GreeterIT {
   private static final Path CHECKOUT = Path.of(System.getProperty("mesh.checkout"));
+  private static final String SETTINGS = "src/main/resources/bootstrap.conf";
 
   @Test
   void threeNodesBootstrapAClusterAndKeepTheRankOfOneThatStops(@TempDir Path directory)
       throws IOException {
     ConsumerProject project = ConsumerProject.copyOf(CHECKOUT, "examples/greeter", directory);
     List<Integer> ports = Stream.generate(ReservedPorts::next).limit(3).toList();
-    adaptSettings(directory.resolve("src/main/resources/bootstrap.conf"), ports);
+    adaptSettings(directory.resolve(SETTINGS), ports);
     project.build();
 
     try (Program first = node(project, ports.get(0));
@@ -56,7 +57,7 @@ class GreeterIT {
   }
 
   private static Program node(ConsumerProject project, int port) {
-    return project.run("com.example.Greeter", "-Dconfig.resource=bootstrap.conf", "-Dport=" + port);
+    return project.run("com.example.Greeter", "-Dconfig.file=" + SETTINGS, "-Dport=" + port);
   }
 
   private static Stream<String> ranksOn(Program node) {
