@@ -79,18 +79,24 @@ public final class Application {
               ? codeInDirectory(path.toAbsolutePath().normalize())
               : codeInJar(path);
       libraries.addAll(code.libraries());
-      // An empty entry comes from an unset variable, and would ship the current directory.
-      List<String> entries =
-          launch.namedClassPaths().stream()
-              .flatMap(text -> Stream.of(text.split(File.pathSeparator)))
-              .filter(entry -> !entry.isEmpty())
-              .toList();
-      libraries.addAll(ClassPath.parse(entries, System.err::println));
+      libraries.addAll(librariesOf(launch, System.err::println));
     }
     MeshLibraries provided = MeshLibraries.ofDistribution();
     libraries.removeIf(file -> code.own().contains(file) || provided.has(file));
     return new Code(
         code.own(), libraries.stream().distinct().toList(), code.mainClass(), code.source());
+  }
+
+  /**
+   * Returns the class path beside a jar or project. An empty entry comes from an unset variable.
+   */
+  private static List<Path> librariesOf(Launch launch, Consumer<String> messages) {
+    List<String> entries =
+        launch.namedClassPaths().stream()
+            .flatMap(text -> Stream.of(text.split(File.pathSeparator)))
+            .filter(entry -> !entry.isEmpty())
+            .toList();
+    return ClassPath.parse(entries, messages);
   }
 
   private static String adviceForMissing(Path path) {
@@ -117,8 +123,18 @@ public final class Application {
    * file, and this JVM's module path.
    *
    * @param messages learns which resources were selected
+   * @throws IllegalArgumentException if the class path would send the current directory
    */
-  public List<Path> codeToShip(Consumer<String> messages) throws IOException {
+  public List<Path> codeToShip(Launch launch, Consumer<String> messages) throws IOException {
+    Path current = Path.of("").toAbsolutePath();
+    for (Path library : librariesOf(launch, _ -> {})) {
+      if (current.startsWith(library) && code.libraries().contains(library)) {
+        throw new IllegalArgumentException(
+            "--class-path would send all files in "
+                + library
+                + " to the hosts; put the classes and resources in a directory of their own");
+      }
+    }
     List<Path> files = new ArrayList<>(code.own());
     if (!code.searched().isEmpty()) {
       Mentions program = Mentions.in(code.own().getFirst());

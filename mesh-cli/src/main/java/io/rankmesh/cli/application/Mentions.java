@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.ResourceBundle;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -40,6 +41,7 @@ record Mentions(
   /** Stands for a computed part of a name, as in the JDK's recipes for joining strings. */
   static final String COMPUTED = "\1";
 
+  private static final Pattern BUNDLE = Pattern.compile("\\w[\\w./-]*");
   private static final Pattern FILE_API = Pattern.compile("java/nio/file/.*|java/io/File.*");
 
   /**
@@ -56,7 +58,18 @@ record Mentions(
         all.add(ClassFile.of().parse(file));
       }
     }
+    if (all.classes.contains(ResourceBundle.class.getName())) {
+      all.strings.stream().filter(BUNDLE.asMatchPredicate()).forEach(all::addBundle);
+    }
     return all;
+  }
+
+  /** A bundle has a class or a file for each locale. */
+  private void addBundle(String name) {
+    classLookups.add(name + "_" + COMPUTED);
+    for (String locale : List.of("", "_" + COMPUTED)) {
+      resourceLookups.add(new Resource("", name.replace('.', '/') + locale + ".properties"));
+    }
   }
 
   private void add(ClassModel type) {
@@ -112,10 +125,6 @@ record Mentions(
           "getSystemResourceAsStream",
           "getSystemResources" ->
           resourceLookups.add(new Resource(directory, name));
-      case "getBundle" -> {
-        classLookups.add(name + COMPUTED);
-        resourceLookups.add(new Resource("", name.replace('.', '/') + COMPUTED + ".properties"));
-      }
       default -> {}
     }
   }

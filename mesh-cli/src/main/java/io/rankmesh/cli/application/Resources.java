@@ -38,6 +38,9 @@ final class Resources {
   /** What {@code String.format} replaces. */
   private static final Pattern PLACEHOLDER = Pattern.compile("%[\\d$]*[sd]");
 
+  /** A directory or an extension tells the name of a file from other computed texts. */
+  private static final Pattern LIKE_A_FILE = Pattern.compile(".+/.+|.+\\.\\w+");
+
   private Resources() {}
 
   /** Returns the files in a directory that the JDK and the mesh's libraries look up. */
@@ -104,6 +107,7 @@ final class Resources {
     return program.strings().stream()
         .filter(text -> !("/" + text).contains("/."))
         .map(text -> PLACEHOLDER.matcher(text).replaceAll(COMPUTED))
+        .filter(text -> !text.contains(COMPUTED) || LIKE_A_FILE.matcher(text).matches())
         .toList();
   }
 

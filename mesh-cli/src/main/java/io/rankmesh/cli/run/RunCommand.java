@@ -252,7 +252,10 @@ public final class RunCommand implements Callable<Integer> {
         ConfigFactory.parseMap(
                 Map.of(
                     "code",
-                        texts(isShared ? application.codeToShip(System.err::println) : List.of()),
+                        texts(
+                            isShared
+                                ? application.codeToShip(launch, System.err::println)
+                                : List.of()),
                     "files", texts(programOptions.files()),
                     "variables", programOptions.variableSetting()))
             .atPath("mesh.client")

@@ -153,11 +153,35 @@ class SourceFileTest {
           getClass().getResource(language + ".json");
           getClass().getResource("/data/%s.csv".formatted(args[0]));
           IO.println(".env");
+          IO.println("cred" + args.length);
           Files.readString(Path.of("key.pem"));
         }
         """;
 
     assertThat(resourcesOf(source)).containsExactly("data/1.csv", "en.json");
+  }
+
+  @Test
+  void shipsEachLocaleOfABundleAndNothingOfOtherPrograms() throws IOException {
+    for (String name : List.of("Texts.properties", "Texts_de.properties", "secret.properties")) {
+      write(name, "key = value");
+    }
+    write("Other.java", "void main() { getClass().getResource(\"secret.properties\"); }");
+
+    assertThat(resourcesOf("void main() { ResourceBundle.getBundle(\"Texts\", Locale.GERMAN); }"))
+        .containsExactly("Texts.properties", "Texts_de.properties");
+  }
+
+  @Test
+  void compiledClassesDoNotShipTheCurrentDirectoryOnTheirClassPath() throws IOException {
+    Path classes = classesOf(write("Job.java", "void main() {}"));
+    classPaths.add(".");
+    Launch launch = launch(classes);
+    Application application = Application.of(launch);
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> application.codeToShip(launch, messages::add))
+        .withMessageContaining("would send all files in " + Path.of("").toAbsolutePath());
   }
 
   @Test

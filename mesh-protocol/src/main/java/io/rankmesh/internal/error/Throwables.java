@@ -60,12 +60,27 @@ public final class Throwables {
   public static String message(Throwable failure) {
     Throwable cause = unwrap(failure);
     if (cause instanceof ExceptionInInitializerError && cause.getCause() != null) {
-      return "a class can't be initialized: " + describe(cause.getCause());
+      return ofInitializer(cause.getCause());
     }
     if (cause instanceof FileSystemException onFile && onFile.getReason() == null) {
       return onFile.getMessage() + ": " + FileErrors.reason(onFile);
     }
     return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+  }
+
+  private static String ofInitializer(Throwable cause) {
+    if (cause instanceof ExceptionInInitializerError && cause.getCause() != null) {
+      return ofInitializer(cause.getCause());
+    }
+    StackTraceElement[] frames = cause.getStackTrace();
+    boolean isDenied =
+        cause instanceof UnsupportedOperationException
+            && frames.length > 0
+            && frames[0].getClassName().equals("sun.misc.Unsafe");
+    return isDenied
+        ? "this JVM denies sun.misc.Unsafe, which Akka needs; start it with"
+            + " --sun-misc-unsafe-memory-access=allow"
+        : "a class can't be initialized: " + describe(cause);
   }
 
   /**

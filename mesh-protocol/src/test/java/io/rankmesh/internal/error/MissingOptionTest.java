@@ -29,10 +29,20 @@ class MissingOptionTest {
 
   @Test
   void aFailedInitializerNamesItsCause() {
-    var denied = new UnsupportedOperationException("sun.misc.Unsafe::objectFieldOffset");
+    var error = new ExceptionInInitializerError(new IllegalStateException("no model"));
 
-    assertThat(Throwables.message(new ExceptionInInitializerError(denied)))
-        .contains("sun.misc.Unsafe");
+    assertThat(Throwables.message(error)).endsWith("no model");
+  }
+
+  @Test
+  void namesTheOptionThatAllowsUnsafe() {
+    var denied = new UnsupportedOperationException("objectFieldOffset");
+    var frame =
+        new StackTraceElement("sun.misc.Unsafe", "beforeMemoryAccessSlow", "Unsafe.java", 1);
+    denied.setStackTrace(new StackTraceElement[] {frame});
+    var error = new ExceptionInInitializerError(new ExceptionInInitializerError(denied));
+
+    assertThat(Throwables.message(error)).endsWith("--sun-misc-unsafe-memory-access=allow");
   }
 
   @Test
