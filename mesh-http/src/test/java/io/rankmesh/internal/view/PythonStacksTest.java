@@ -130,7 +130,8 @@ class PythonStacksTest {
 
     Waiting.untilAsserted(() -> {
       var stacks = local.mesh().admin().stacks(SliceName.all(spec.id()), /* allFrames= */ true);
-      assertThat(text(Waiting.get(stacks))).contains("at _bootstrap(threading.py:");
+      assertThat(text(Waiting.get(stacks)))
+          .containsPattern("at (Thread\\.)?_bootstrap\\(threading.py:");
     });
   }
 
