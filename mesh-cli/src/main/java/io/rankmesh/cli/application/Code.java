@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * @param own those with its own classes and resources
  * @param libraries those of its dependencies
  * @param mainClass the main class that its manifest or build declares
- * @param source what is known of the source file from which it was compiled
+ * @param source the source file, if the code was compiled from one
  */
 record Code(
     List<Path> own, List<Path> libraries, Optional<String> mainClass, Optional<Source> source) {

@@ -103,7 +103,10 @@ record Mentions(
     strings.addAll(sinceCall);
   }
 
-  /** Returns a pattern for a name, in which each computed part matches the expression. */
+  /**
+   * Turns a name into a pattern, with the regular expression {@code computed} for each unknown
+   * part.
+   */
   static Pattern pattern(String name, String computed) {
     return Pattern.compile(
         Stream.of(name.split(COMPUTED, -1)).map(Pattern::quote).collect(joining(computed)));
@@ -129,7 +132,9 @@ record Mentions(
     }
   }
 
-  /** Returns what is known of the string that an instruction leaves on the stack. */
+  /**
+   * Returns the string that an instruction pushes, with {@link #COMPUTED} for each unknown part.
+   */
   private static String textOf(Instruction instruction) {
     return switch (instruction) {
       case ConstantInstruction constant when constant.constantValue() instanceof String text ->

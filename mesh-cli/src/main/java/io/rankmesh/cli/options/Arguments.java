@@ -62,7 +62,7 @@ public final class Arguments {
     return text -> parse(text, parser);
   }
 
-  /** Calls a parser, and reports its refusal without the name of an exception. */
+  /** Calls a parser, and rethrows its error as one that picocli prints without a class name. */
   static <T> T parse(String text, Function<String, T> parser) {
     try {
       return parser.apply(text);
@@ -114,7 +114,7 @@ public final class Arguments {
     }
   }
 
-  /** One or more seeds, which it returns as full addresses with commas between them. */
+  /** Converts a list of seeds to full Akka addresses, separated by commas. */
   static final class Seeds implements ITypeConverter<String> {
     @Override
     public String convert(String text) {

@@ -20,7 +20,7 @@ public final class LocalhostSeeds {
 
   private LocalhostSeeds() {}
 
-  /** Starts Akka's seed node process again with both spellings, if a seed has two. */
+  /** If a seed is named {@code localhost}, joins through both that name and {@code 127.0.0.1}. */
   public static void join(ActorSystem<?> system) {
     List<Address> configured =
         system.settings().config().getStringList(DiscoverySettings.SEEDS).stream()

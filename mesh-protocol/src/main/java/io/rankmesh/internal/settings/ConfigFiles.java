@@ -55,7 +55,7 @@ public final class ConfigFiles {
     return namingEncoding(ConfigFactory::defaultApplication);
   }
 
-  /** Reports a syntax error as what it is if the file has another encoding. */
+  /** Parses a file. If a wrong encoding has caused a syntax error, reports the encoding instead. */
   private static Config namingEncoding(Supplier<Config> parse) {
     try {
       return parse.get();

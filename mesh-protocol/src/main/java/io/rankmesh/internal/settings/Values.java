@@ -22,7 +22,7 @@ public final class Values {
 
   private Values() {}
 
-  /** Returns a keyword or unit in the form in which it is compared. */
+  /** Returns a keyword or unit in lower case, without the blanks around it. */
   public static String keyword(String text) {
     return text.strip().toLowerCase(Locale.ROOT);
   }
