@@ -123,7 +123,7 @@ final class PlannedService {
             /* deletable= */ Optional.empty(),
             PlanId.NONE,
             /* isReady= */ !ranks.isEmpty(),
-            new Loads(ranks, Set.of(), Set.of(), !ranks.isEmpty()),
+            new Loads(ranks, Set.of(), Set.of(), !ranks.isEmpty(), Optional.empty()),
             /* prepared= */ Set.of(),
             /* serving= */ ranks,
             /* hung= */ Map.of(),

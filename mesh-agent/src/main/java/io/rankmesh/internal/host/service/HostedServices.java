@@ -392,7 +392,11 @@ public final class HostedServices {
           followed,
           ready.isDone(),
           new Loads(
-              loads.held(), loads.queued(), loads.overdue(), loads.hasFinishedAny() || hasServed),
+              loads.held(),
+              loads.queued(),
+              loads.overdue(),
+              loads.hasFinishedAny() || hasServed,
+              loads.blocked()),
           ahead.keySet().stream()
               .filter(rank -> requireNonNull(ahead.get(rank)).value().isDone())
               .collect(Collectors.toSet()),

@@ -134,7 +134,8 @@ public final class Preparations {
         ranks(service, active.values().stream()),
         ranks(service, Stream.of(urgent, waiting, reservations).flatMap(Set::stream)),
         ranks(service, running.stream().filter(task -> task.isOverdue)),
-        longestLoads.containsKey(service));
+        longestLoads.containsKey(service),
+        Optional.empty());
   }
 
   private static Set<Integer> ranks(WorldId service, Stream<Task> tasks) {

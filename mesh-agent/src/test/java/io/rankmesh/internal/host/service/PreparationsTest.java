@@ -258,7 +258,7 @@ class PreparationsTest {
     Task large = start(1, 1, 5);
     get(start(2, 2, 4).value());
     assertThat(preparations.loads(INDEX))
-        .isEqualTo(new Loads(Set.of(0, 2), Set.of(1), Set.of(), true));
+        .isEqualTo(new Loads(Set.of(0, 2), Set.of(1), Set.of(), true, Optional.empty()));
 
     preparations.release(first);
 
@@ -309,7 +309,7 @@ class PreparationsTest {
 
     get(changed);
     assertThat(preparations.loads(INDEX))
-        .isEqualTo(new Loads(Set.of(0), Set.of(), Set.of(0), false));
+        .isEqualTo(new Loads(Set.of(0), Set.of(), Set.of(0), false, Optional.empty()));
 
     gate.complete("");
     get(slow.value());

@@ -80,11 +80,20 @@ public record ServiceReport(
    * @param queued the ranks whose preparations have not begun
    * @param overdue the ranks whose preparations have run for longer than they should
    * @param hasFinishedAny whether any rank has ever been prepared or has served on the host
+   * @param blocked the shards that the host can't load, because a call into the application for an
+   *     earlier value or for their files has outlasted its time: a close, a deletion, or a
+   *     cancelled load. Their ranks in {@code held} keep their memory until that call returns.
+   *     Empty if there are none, or if the host's version does not report them.
    */
   @JsonTypeName("service-report.loads")
   public record Loads(
-      Set<Integer> held, Set<Integer> queued, Set<Integer> overdue, boolean hasFinishedAny) {
-    public static final Loads NONE = new Loads(Set.of(), Set.of(), Set.of(), false);
+      Set<Integer> held,
+      Set<Integer> queued,
+      Set<Integer> overdue,
+      boolean hasFinishedAny,
+      Optional<Set<Integer>> blocked) {
+    public static final Loads NONE =
+        new Loads(Set.of(), Set.of(), Set.of(), false, Optional.empty());
   }
 
   /**

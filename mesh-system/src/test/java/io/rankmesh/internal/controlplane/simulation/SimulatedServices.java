@@ -515,7 +515,8 @@ final class SimulatedServices {
               ranksWhere(load -> load.hasBegun),
               ranksWhere(load -> load.state == State.QUEUED),
               ranksWhere(load -> load.isOverdue),
-              hasFinishedAny),
+              hasFinishedAny,
+              Optional.empty()),
           ranks(ahead, State.LOADED),
           serving,
           serving.stream()

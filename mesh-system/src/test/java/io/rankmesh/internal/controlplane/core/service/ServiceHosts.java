@@ -413,7 +413,8 @@ public final class ServiceHosts {
             .filter(any -> letDeletionsExpire),
         followed.getOrDefault(node, PlanId.NONE),
         isReady(node, id),
-        new ServiceReport.Loads(held, queued, overdue, provenHosts.contains(List.of(node, id))),
+        new ServiceReport.Loads(
+            held, queued, overdue, provenHosts.contains(List.of(node, id)), Optional.empty()),
         prepared,
         serving,
         hung,

@@ -172,7 +172,7 @@ final class Fleet {
         /* deletable= */ Optional.empty(),
         ServiceReport.PlanId.NONE,
         node.isReady,
-        new ServiceReport.Loads(held, Set.of(), Set.of(), node.isProven),
+        new ServiceReport.Loads(held, Set.of(), Set.of(), node.isProven, Optional.empty()),
         /* prepared= */ Set.of(),
         serving,
         /* hung= */ Map.of(),
