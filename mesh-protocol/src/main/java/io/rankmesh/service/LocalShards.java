@@ -7,8 +7,9 @@ import java.util.Set;
  * ServiceSpec#withLocalShards}. A shard is given by its rank in the service's shape without the
  * dimension of the replicas, such as {@code at.without("replica").rank()}.
  *
- * <p>The mesh calls each method on a thread of its own, so both may block. They may run at the same
- * time as each other, and as the preparations of other shards. An exception is logged.
+ * <p>The mesh calls each method on a thread that it may block. Calls may run at the same time as
+ * each other, and as the preparations of other shards. An exception is logged, and so is a call
+ * that takes longer than 15 s, which the mesh then no longer waits for.
  */
 public interface LocalShards {
 
@@ -18,15 +19,18 @@ public interface LocalShards {
    * mesh deletes only the shards that are listed, so a load that fails or is interrupted must
    * delete any files that this method would not report.
    *
-   * <p>The mesh calls this when the service is declared, and after each load and deletion. The node
-   * counts as empty if the call fails, and while the first call takes longer than 5 s. Numbers that
-   * are no shards of the service are ignored.
+   * <p>The mesh calls this when the service is declared, after each deletion, and after each load,
+   * even one that has failed. The node counts as empty if the call fails, and while the first call
+   * takes longer than 5 s. While a call hangs, the node assumes that each successful load has left
+   * files, and repeats the call after a minute, up to four calls at a time. Numbers that are no
+   * shards of the service are ignored.
    */
   Set<Integer> list() throws Exception;
 
   /**
-   * Deletes the files of a shard that this node no longer needs, because all its replicas serve on
-   * other nodes. The mesh never calls this for a restart or a shutdown.
+   * Deletes the files of a shard. The mesh calls this when all replicas of the shard serve on other
+   * nodes. It also calls it when a load on this node has failed and may need the space, as long as
+   * another node serves the shard. It never calls this for a restart or a shutdown.
    *
    * <p>The shard's prepared value has been closed, and the node does not load the shard again until
    * this method has returned. If {@link #list} still returns the shard, the call is repeated after

@@ -21,7 +21,8 @@ import java.time.Duration;
  * <p>A value that is {@link AutoCloseable} is closed exactly once: after its last member has
  * terminated, or when its move is cancelled. It stays open for the asks that its members have begun
  * and not answered, and for their blocking tasks, but at most for {@code
- * mesh.proc.ongoing-work-timeout}. A node prepares the same shard again only after the close.
+ * mesh.proc.ongoing-work-timeout}. A node prepares the same shard again only after the close. If
+ * that takes longer than 15 s, the node logs a warning, and the rank may load on another node.
  *
  * @param <P> type of the prepared value
  */
@@ -43,8 +44,8 @@ public final class Preparation<P> {
   /**
    * Describes a preparation.
    *
-   * @param load returns the value for a rank. It has a thread of its own, may block for any time,
-   *     and is interrupted when its value is no longer needed. An exception cancels the move.
+   * @param load returns the value for a rank. It may block its thread for any time, and is
+   *     interrupted when its value is no longer needed. An exception cancels the move.
    * @param leaveTimeout how long a node that shuts down keeps serving while other nodes prepare its
    *     ranks. A load that takes longer than this may be overtaken by one on another node.
    * @throws IllegalArgumentException if the timeout is negative or longer than a day

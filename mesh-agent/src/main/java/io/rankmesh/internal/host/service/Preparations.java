@@ -1,44 +1,35 @@
 package io.rankmesh.internal.host.service;
 
 import akka.Done;
-import io.rankmesh.admin.StackTrace;
-import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.concurrent.Futures;
-import io.rankmesh.internal.concurrent.Threads;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.host.service.LoadQueue.ShardId;
+import io.rankmesh.internal.host.service.Watchdog.Call;
 import io.rankmesh.internal.messaging.OngoingWork;
 import io.rankmesh.internal.proc.service.PreparedValue;
 import io.rankmesh.internal.protocol.service.ServiceReport.Loads;
 import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.internal.time.Backoff;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link Preparation}s of a node, a few at a time, and closes their values. A shard has at
- * most one value on the node, so that it can use a directory of its own.
- *
- * <p>Each service can always run one load, even if other services occupy all places. Their loads
- * may hang, or be waiting for that very service.
- *
- * <p>A load begins only when its rank fits into the node's capacity. The control plane assigns no
- * more than that, but it can't know when a cancelled load has returned or a value has been closed.
+ * Runs the {@link Preparation}s of a node when its {@link LoadQueue} admits them, repeats those
+ * that fail, and closes their values.
  *
  * <p>A value is closed only when its {@link OngoingWork} has ended or has timed out, because a
  * query that reads a closed file mapping can crash the JVM. Until then, the value keeps its memory
@@ -49,33 +40,21 @@ import org.slf4j.LoggerFactory;
  */
 public final class Preparations {
   private static final Logger LOG = LoggerFactory.getLogger(Preparations.class);
-  private static final Duration RETRY_DELAY = Duration.ofSeconds(3);
-  private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
+  private static final Duration FIRST_RETRY = Duration.ofSeconds(3);
+  private static final Duration LONGEST_RETRY = Duration.ofMinutes(1);
 
   /** After this time without a reply, an ask has probably been forgotten, and delays no close. */
   private static final Duration LONGEST_WORK = Duration.ofMinutes(5);
 
-  private final int maxRunning;
-  private final long capacityBytes;
-  private final ClassLoader loader;
+  private final LoadQueue queue;
   private final Duration workTimeout;
-  private final Duration retryDelay;
-  private final Set<Task> waiting = new LinkedHashSet<>();
+  private final Alarms alarms;
+  private final Executor loadThreads;
 
-  /** The waiting tasks whose ranks are down. */
-  private final Set<Task> urgent = new LinkedHashSet<>();
+  /** Separate, so that no load waits behind the closes of a whole service. */
+  private final Executor closeThreads;
 
-  /** The waiting tasks that load nothing, and so need only memory. */
-  private final Set<Task> reservations = new LinkedHashSet<>();
-
-  /** The task of each shard that is running, or whose value has not been closed. */
-  private final Map<ShardId, Task> active = new HashMap<>();
-
-  private final Set<Task> running = new HashSet<>();
   private final Map<WorldId, Duration> longestLoads = new HashMap<>();
-  private long usedBytes;
-
-  private record ShardId(WorldId service, int shard) {}
 
   /**
    * What a rank needs before its member can start.
@@ -100,27 +79,23 @@ public final class Preparations {
    */
   public Preparations(
       int maxRunning, long capacityBytes, Duration workTimeout, ClassLoader loader) {
-    this(maxRunning, capacityBytes, workTimeout, loader, RETRY_DELAY);
+    this(maxRunning, capacityBytes, workTimeout, loader, Alarms.AWAKE);
   }
 
   Preparations(
-      int maxRunning,
-      long capacityBytes,
-      Duration workTimeout,
-      ClassLoader loader,
-      Duration retryDelay) {
+      int maxRunning, long capacityBytes, Duration workTimeout, ClassLoader loader, Alarms alarms) {
+    this.queue = new LoadQueue(maxRunning, capacityBytes);
     this.workTimeout = workTimeout;
-    this.retryDelay = retryDelay;
-    this.maxRunning = maxRunning;
-    this.capacityBytes = capacityBytes;
-    this.loader = loader;
+    this.alarms = alarms;
+    this.loadThreads = new ApplicationThreads("mesh-preparation", loader, alarms);
+    this.closeThreads = new ApplicationThreads("mesh-close", loader, alarms);
   }
 
   /**
    * Prepares a rank, and tries again after each failure until the task is released.
    *
-   * @param onChange called on any thread when an attempt has ended or is overdue, and when the
-   *     task's memory is free again
+   * @param onChange called on any thread when an attempt has ended, when an attempt or a close is
+   *     overdue, and when the task's memory is free again. It must not block.
    */
   public synchronized Task start(Request request, Runnable onChange) {
     Task task = new Task(request, onChange);
@@ -130,19 +105,24 @@ public final class Preparations {
 
   /** Returns the state of a service's loads. */
   synchronized Loads loads(WorldId service) {
+    Set<Integer> blocked =
+        queue
+            .holders()
+            .filter(task -> task.service().equals(service) && task.blocksItsShard())
+            .map(task -> task.request.shard)
+            .collect(Collectors.toSet());
     return new Loads(
-        ranks(service, active.values().stream()),
-        ranks(service, Stream.of(urgent, waiting, reservations).flatMap(Set::stream)),
-        ranks(service, running.stream().filter(task -> task.isOverdue)),
+        ranks(service, queue.holders()),
+        ranks(service, queue.waiting()),
+        ranks(service, queue.loading().filter(task -> task.isOverdue() && !task.isReleased)),
         longestLoads.containsKey(service),
-        Optional.empty());
+        Optional.of(blocked).filter(shards -> !shards.isEmpty()));
   }
 
   private static Set<Integer> ranks(WorldId service, Stream<Task> tasks) {
     return tasks
-        .map(task -> task.rank)
-        .filter(rank -> rank.world().equals(service))
-        .map(rank -> rank.rank().value())
+        .filter(task -> task.service().equals(service))
+        .map(task -> task.request.rank.rank().value())
         .collect(Collectors.toSet());
   }
 
@@ -152,10 +132,39 @@ public final class Preparations {
    * to them.
    */
   synchronized void prioritize(Task task) {
-    task.isUrgent = true;
-    if (waiting.remove(task)) {
+    if (!task.isUrgent) {
+      task.isUrgent = true;
+      if (task.request.load.isPresent() && queue.remove(task)) {
+        enqueue(task);
+      }
+    }
+  }
+
+  /** Ends the wait of a task after its failed attempt, if it is in one. */
+  synchronized void retry(Task task) {
+    if (task.retryWait.complete(Done.getInstance())) {
       enqueue(task);
     }
+  }
+
+  /** Returns the means to keep the shards of a service from loading while they are deleted. */
+  ShardFiles.Locks locks(WorldId service) {
+    return new ShardFiles.Locks() {
+      @Override
+      public boolean tryLock(int shard) {
+        synchronized (Preparations.this) {
+          return queue.tryLock(new ShardId(service, shard));
+        }
+      }
+
+      @Override
+      public void unlock(int shard) {
+        synchronized (Preparations.this) {
+          queue.unlock(new ShardId(service, shard));
+          startNext();
+        }
+      }
+    };
   }
 
   /**
@@ -165,11 +174,10 @@ public final class Preparations {
   public synchronized void release(Task task) {
     if (!task.isReleased) {
       task.isReleased = true;
-      waiting.remove(task);
-      urgent.remove(task);
-      reservations.remove(task);
-      task.thread.ifPresent(Thread::interrupt);
-      task.value.thenAccept(value -> afterWork(task, () -> close(task, value)));
+      queue.remove(task);
+      task.retryWait.complete(Done.getInstance());
+      task.loading.ifPresent(Watchdog::cancelLoad);
+      task.value.thenAccept(value -> closeAfterWork(task, value));
     }
   }
 
@@ -178,7 +186,8 @@ public final class Preparations {
    */
   public synchronized CompletableFuture<Done> whenClosed() {
     return CompletableFuture.allOf(
-            active.values().stream()
+            queue
+                .holders()
                 .filter(task -> task.isReleased)
                 .map(task -> task.closed)
                 .toArray(CompletableFuture<?>[]::new))
@@ -190,12 +199,7 @@ public final class Preparations {
       Optional<?> old = task.value.join();
       task.value = new CompletableFuture<>();
       task.isUrgent = true;
-      afterWork(
-          task,
-          () -> {
-            close(task, old);
-            enqueue(task);
-          });
+      closeAfterWork(task, old);
       task.work = newWork();
     }
   }
@@ -204,8 +208,86 @@ public final class Preparations {
     return new OngoingWork(max(LONGEST_WORK, workTimeout));
   }
 
-  /** Runs code of the application when no work uses the task's current value any more. */
-  private void afterWork(Task task, Runnable code) {
+  private static Duration max(Duration a, Duration b) {
+    return Collections.max(List.of(a, b));
+  }
+
+  private synchronized void enqueue(Task task) {
+    if (!task.isReleased) {
+      queue.add(task);
+    }
+    startNext();
+  }
+
+  private synchronized void startNext() {
+    for (Task task : queue.admit()) {
+      if (task.request.load.isPresent()) {
+        Watchdog watchdog = watchdog(task, Call.LOAD);
+        Duration longest = longestLoads.getOrDefault(task.service(), Duration.ZERO);
+        task.loading = Optional.of(watchdog);
+        watchdog.limit(max(task.request.timeAllowed, longest.multipliedBy(2)));
+        loadThreads.execute(() -> attempt(task, watchdog));
+      } else {
+        task.value.complete(Optional.empty());
+      }
+    }
+  }
+
+  private Watchdog watchdog(Task task, Call call) {
+    return new Watchdog(
+        alarms,
+        task.request.name,
+        call,
+        () -> {
+          startNext();
+          task.onChange.run();
+        });
+  }
+
+  private void attempt(Task task, Watchdog watchdog) {
+    try {
+      LOG.info("{}: preparing", task.request.name);
+      Object value = watchdog.run(task.request.load.orElseThrow());
+      LOG.info("{}: prepared", task.request.name);
+      onPrepared(task, value, watchdog.elapsed());
+    } catch (Throwable e) { // an Error, too, fails only this preparation
+      onFailed(task, Throwables.readable(e));
+    }
+  }
+
+  private synchronized void onPrepared(Task task, Object value, Duration taken) {
+    task.loading = Optional.empty();
+    queue.freePlace(task);
+    task.error = Optional.empty();
+    task.retries.reset();
+    task.loadTime = taken;
+    longestLoads.merge(task.service(), taken, Preparations::max);
+    task.value.complete(Optional.of(value));
+    startNext();
+    task.onChange.run();
+  }
+
+  private void onFailed(Task task, Throwable failure) {
+    String error = Throwables.describe(failure);
+    if (!task.isReleased) {
+      LOG.error("{}: its preparation has failed", task.request.name, failure);
+    }
+    synchronized (this) {
+      task.loading = Optional.empty();
+      queue.freePlace(task);
+      if (!task.isReleased) {
+        task.retryWait = new CompletableFuture<>();
+        alarms.unless(task.retryWait, task.retries.next(), () -> retry(task));
+      }
+      task.error = Optional.of(error);
+      free(task);
+      startNext();
+      task.onChange.run();
+    }
+  }
+
+  /** Closes a value when no work uses it any more. */
+  private void closeAfterWork(Task task, Optional<?> value) {
     OngoingWork work = task.work;
     CompletableFuture<Done> ended = work.whenEnded(AwakeClock.nanos());
     if (!ended.isDone()) {
@@ -213,9 +295,15 @@ public final class Preparations {
           "{}: its prepared value stays open for up to {} s, because an ask has no reply yet, or a blocking task is running",
           task.request.name,
           workTimeout.toSeconds());
-      AwakeClock.onTimeout(ended, workTimeout, () -> giveUp(task, work));
+      alarms.unless(ended, workTimeout, () -> giveUp(task, work));
     }
-    Futures.always(ended, () -> onOwnThread(code));
+    if (value.orElse(null) instanceof AutoCloseable resource) {
+      Futures.always(ended, () -> close(task, resource), closeThreads);
+    } else if (ended.isDone()) {
+      onClosed(task);
+    } else { // not on the thread that ends the work, which may hold the lock of that work
+      Futures.always(ended, () -> onClosed(task), closeThreads);
+    }
   }
 
   private void giveUp(Task task, OngoingWork work) {
@@ -226,184 +314,88 @@ public final class Preparations {
     work.giveUp();
   }
 
-  private synchronized void enqueue(Task task) {
-    if (!task.isReleased) {
-      (task.request.load.isEmpty() ? reservations : task.isUrgent ? urgent : waiting).add(task);
-      startNext();
-    }
-  }
-
-  private synchronized void startNext() {
-    startEach(reservations, task -> true);
-    startEach(urgent, task -> hasTurn(task, other -> other.isUrgent));
-    startEach(waiting, task -> hasTurn(task, other -> true));
-  }
-
-  /** Returns whether a place is free, or the task's service runs no load that takes precedence. */
-  private boolean hasTurn(Task task, Predicate<Task> takesPrecedence) {
-    for (Task other : running.size() < maxRunning ? Set.<Task>of() : running) {
-      if (other.rank.world().equals(task.rank.world()) && takesPrecedence.test(other)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private void startEach(Set<Task> queue, Predicate<Task> hasTurn) {
-    Iterator<Task> tasks = queue.iterator();
-    while (tasks.hasNext()) {
-      Task task = tasks.next();
-      if (hasTurn.test(task)
-          && usedBytes + task.request.bytes <= capacityBytes
-          && active.putIfAbsent(task.shard(), task) == null) {
-        tasks.remove();
-        usedBytes += task.request.bytes;
-        if (task.request.load.isPresent()) {
-          running.add(task);
-          onOwnThread(() -> attempt(task));
-        } else {
-          task.value.complete(Optional.empty());
-        }
-      }
-    }
-  }
-
-  private void attempt(Task task) {
-    CompletableFuture<Done> over = new CompletableFuture<>();
-    Optional<?> value = Optional.empty();
-    long beganNs = AwakeClock.nanos();
+  private void close(Task task, AutoCloseable resource) {
+    Watchdog watchdog = watchdog(task, Call.CLOSE);
+    task.closing = Optional.of(watchdog);
+    watchdog.limit(Watchdog.SHORT_CALL);
     try {
-      if (enter(task)) {
-        LOG.info("{}: preparing", task.request.name);
-        logUntil(over, task.request.name, Thread.currentThread());
-        Duration allowed = timeAllowed(task);
-        Background.onTimeout(over, allowed, () -> markOverdue(task, allowed));
-        value = Optional.of(task.request.load.orElseThrow().call());
-        LOG.info("{}: prepared", task.request.name);
-      }
-    } catch (Throwable e) { // an Error, too, fails only this preparation
-      Throwable failure = Throwables.readable(e);
-      task.error = Optional.of(Throwables.describe(failure));
-      if (!task.isReleased) {
-        LOG.error("{}: its preparation has failed", task.request.name, failure);
-      }
-    } finally {
-      over.complete(Done.getInstance());
-      leave(task, value, Duration.ofNanos(AwakeClock.nanos() - beganNs));
-    }
-  }
-
-  private synchronized Duration timeAllowed(Task task) {
-    Duration longest = longestLoads.getOrDefault(task.rank.world(), Duration.ZERO);
-    return max(task.request.timeAllowed, longest.multipliedBy(2));
-  }
-
-  private static Duration max(Duration a, Duration b) {
-    return Collections.max(List.of(a, b));
-  }
-
-  private synchronized void markOverdue(Task task, Duration allowed) {
-    if (running.contains(task)) {
-      LOG.warn(
-          "{}: its preparation has run for over {} s, so another node may overtake it; if such loads are normal, raise the leave timeout",
-          task.request.name,
-          allowed.toSeconds());
-      task.isOverdue = true;
-      task.onChange.run();
-    }
-  }
-
-  private static void logUntil(CompletableFuture<Done> over, String rank, Thread thread) {
-    Background.onTimeout(
-        over,
-        LOG_INTERVAL,
-        () -> {
-          LOG.info(
-              "{}: still preparing{}",
-              rank,
-              StackTrace.userFrame(thread.getStackTrace())
-                  .map(frame -> ", at " + frame)
-                  .orElse(""));
-          logUntil(over, rank, thread);
-        });
-  }
-
-  private synchronized boolean enter(Task task) {
-    task.thread = Optional.of(Thread.currentThread());
-    return !task.isReleased;
-  }
-
-  private synchronized void leave(Task task, Optional<?> value, Duration taken) {
-    task.isOverdue = false;
-    task.thread = Optional.empty();
-    Thread.interrupted();
-    running.remove(task);
-    if (value.isPresent()) {
-      task.error = Optional.empty();
-      task.loadTime = taken;
-      longestLoads.merge(task.rank.world(), taken, Preparations::max);
-      task.value.complete(value);
-      startNext();
-      task.onChange.run();
-    } else {
-      deactivate(task);
-      Background.after(retryDelay).execute(() -> enqueue(task));
-    }
-  }
-
-  private void close(Task task, Optional<?> value) {
-    try {
-      if (value.orElse(null) instanceof AutoCloseable resource) {
+      watchdog.run(() -> {
         resource.close();
-      }
+        return Done.getInstance();
+      });
     } catch (Throwable e) {
       LOG.error(
           "{}: closing its prepared value has failed", task.request.name, Throwables.readable(e));
     } finally {
-      deactivate(task);
+      onClosed(task);
     }
   }
 
-  private synchronized void deactivate(Task task) {
-    active.remove(task.shard());
-    usedBytes -= task.request.bytes;
-    if (task.isReleased) {
-      task.closed.complete(Done.getInstance());
-    }
-    startNext();
+  /** Prepares the rank again, unless the task is released. */
+  private synchronized void onClosed(Task task) {
+    task.closing = Optional.empty();
+    free(task);
+    enqueue(task);
     task.onChange.run();
   }
 
-  /** Runs code of the application, which may block. */
-  void onOwnThread(Runnable code) {
-    Thread thread = Threads.daemon("mesh-preparation", code);
-    thread.setContextClassLoader(loader);
-    Threads.startWhenPossible(thread::start);
+  private void free(Task task) {
+    queue.freeShardAndMemory(task);
+    if (task.isReleased) {
+      task.closed.complete(Done.getInstance());
+    }
   }
 
   /** Tracks the preparation of one rank, and holds its value until that is closed. */
   public final class Task implements PreparedValue {
-    private final ProcId rank;
     private final Request request;
     private final Runnable onChange;
-    private volatile CompletableFuture<Optional<?>> value = new CompletableFuture<>();
     private final CompletableFuture<Done> closed = new CompletableFuture<>();
+    private final Backoff retries = new Backoff(FIRST_RETRY, LONGEST_RETRY);
+    private volatile CompletableFuture<Optional<?>> value = new CompletableFuture<>();
+    private volatile CompletableFuture<Done> retryWait =
+        CompletableFuture.completedFuture(Done.getInstance());
     private volatile OngoingWork work = newWork();
-    private Optional<Thread> thread = Optional.empty();
+    private Optional<Watchdog> loading = Optional.empty();
+    private volatile Optional<Watchdog> closing = Optional.empty();
     private boolean isUrgent;
-    private boolean isOverdue;
     private volatile boolean isReleased;
     private volatile Duration loadTime = Duration.ZERO;
     private volatile Optional<String> error = Optional.empty();
 
     private Task(Request request, Runnable onChange) {
-      this.rank = request.rank;
       this.request = request;
       this.onChange = onChange;
     }
 
-    private ShardId shard() {
-      return new ShardId(rank.world(), request.shard);
+    Request request() {
+      return request;
+    }
+
+    WorldId service() {
+      return request.rank.world();
+    }
+
+    ShardId shard() {
+      return new ShardId(service(), request.shard);
+    }
+
+    boolean isUrgent() {
+      return isUrgent;
+    }
+
+    /** Returns whether a load is running, and has outlasted its time. */
+    boolean isOverdue() {
+      return loading.isPresent() && loading.get().isOverdue();
+    }
+
+    /** Returns whether the latest attempt has failed, and the next one is not due yet. */
+    boolean awaitsRetry() {
+      return !retryWait.isDone();
+    }
+
+    private boolean blocksItsShard() {
+      return (isReleased && isOverdue()) || closing.filter(Watchdog::isOverdue).isPresent();
     }
 
     @Override

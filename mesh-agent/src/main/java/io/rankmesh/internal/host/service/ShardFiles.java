@@ -1,14 +1,16 @@
 package io.rankmesh.internal.host.service;
 
-import io.rankmesh.internal.concurrent.Background;
+import akka.Done;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.internal.host.service.Watchdog.Call;
 import io.rankmesh.service.LocalShards;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -17,118 +19,206 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls the {@link LocalShards} of one service on threads of their own, and keeps the latest list.
- * At most one listing and one deletion run at a time. Thread-safe.
+ * Calls the {@link LocalShards} of one service on other threads, and keeps the latest list. One
+ * listing and one deletion run at a time, apart from those that are overdue. Thread-safe.
+ *
+ * <p>While the latest listing is overdue, the list follows the node's own loads and deletions.
  */
 final class ShardFiles {
   private static final Logger LOG = LoggerFactory.getLogger(ShardFiles.class);
 
+  /** How long the first listing may keep the service from being announced. */
+  static final Duration FIRST_LISTING = Duration.ofSeconds(5);
+
+  /** The delay before the deletion of a shard, or an overdue listing, is repeated. */
+  static final Duration RETRY = Duration.ofMinutes(1);
+
+  /** Limits the threads that a disk can take on which each listing hangs. */
+  static final int MAX_LISTINGS = 4;
+
   private final WorldId service;
   private final int shardCount;
   private final LocalShards disk;
-  private final Times times;
+  private final Locks locks;
   private final Executor threads;
+  private final Alarms alarms;
   private final Runnable onChange;
-  private Optional<Set<Integer>> listed = Optional.empty();
-  private boolean isListing;
+  private Optional<View> view = Optional.empty();
+
+  /** The listings that have not returned, by their numbers. */
+  private final Map<Long, Watchdog> listings = new HashMap<>();
+
+  private long lastBegun;
+  private long lastApplied;
   private boolean isListOutdated;
-  private Optional<Deletion> deletion = Optional.empty();
+
+  /** The latest load or deletion of each shard, until a listing has seen its result. */
+  private final Map<Integer, Change> changes = new HashMap<>();
+
+  /** The shards that are being deleted, and whether that is overdue. */
+  private final Map<Integer, Boolean> deletions = new HashMap<>();
 
   /** The shards whose deletion has been tried too recently to be repeated. */
   private final Set<Integer> tried = new HashSet<>();
 
-  private record Deletion(int shard, CountDownLatch over) {}
-
   /**
-   * @param patience how long the first listing may keep the service from being announced
-   * @param retry the delay before the deletion of a shard is repeated
+   * @param shards those on the disk. A shard stays among them until its deletion has returned,
+   *     because only then is its space free.
+   * @param freed how often a deletion has made a shard leave them
    */
-  record Times(Duration patience, Duration retry) {
-    static final Times DEFAULT = new Times(Duration.ofSeconds(5), Duration.ofMinutes(1));
+  record View(Set<Integer> shards, long freed) {
+    static final View EMPTY = new View(Set.of(), 0);
   }
 
   /**
-   * @param onChange called on any thread when {@link #shards} or {@link #deletable} may have
-   *     changed
+   * @param after the number of the last listing that began before the change
+   */
+  private record Change(boolean hasFiles, long after) {}
+
+  /** Keeps a shard from loading while it is deleted. */
+  interface Locks {
+    /** Returns false if the shard is loading, or has an open value. */
+    boolean tryLock(int shard);
+
+    void unlock(int shard);
+  }
+
+  /**
+   * @param onChange called on any thread when {@link #view}, {@link #deletable} or {@link #blocked}
+   *     may have changed
    */
   ShardFiles(
       WorldId service,
       int shardCount,
       LocalShards disk,
-      Times times,
+      Locks locks,
       Executor threads,
+      Alarms alarms,
       Runnable onChange) {
     this.service = service;
     this.shardCount = shardCount;
     this.disk = disk;
-    this.times = times;
+    this.locks = locks;
     this.threads = threads;
+    this.alarms = alarms;
     this.onChange = onChange;
   }
 
-  /** Begins the first listing. */
-  void start() {
-    refresh();
-    Background.after(times.patience).execute(this::stopWaiting);
+  /** Returns what is on the disk; empty while the mesh should wait for the first listing. */
+  synchronized Optional<View> view() {
+    return view;
   }
 
-  private synchronized void stopWaiting() {
-    if (listed.isEmpty()) {
-      LOG.warn(
-          "service {}: LocalShards.list has not returned within {} s, so this node counts as empty until it does; check the disk",
-          service,
-          times.patience.toSeconds());
-      update(Set.of());
-    }
-  }
-
-  /** Returns the shards on the disk; empty while the mesh should wait for the first listing. */
-  synchronized Optional<Set<Integer>> shards() {
-    return listed;
-  }
-
-  /** Lists the shards again, because the disk may have changed. */
+  /** Lists the shards, for the first time or because the disk may have changed. */
   synchronized void refresh() {
-    isListOutdated = isListing;
-    if (!isListing) {
-      isListing = true;
-      threads.execute(this::list);
+    isListOutdated = true;
+    if (!listings.containsKey(lastBegun)) {
+      beginListing();
     }
   }
 
-  private void list() {
-    Set<Integer> found = Set.of();
+  /** Notes that a preparation has succeeded. */
+  synchronized void onLoaded(int shard) {
+    note(shard, /* hasFiles= */ true);
+  }
+
+  private void note(int shard, boolean hasFiles) {
+    changes.put(shard, new Change(hasFiles, lastBegun));
+    if (listings.values().stream().anyMatch(Watchdog::isOverdue)
+        && listings.containsKey(lastBegun)) {
+      update(withChanges(shards()));
+    }
+  }
+
+  private void beginListing() {
+    long number = ++lastBegun;
+    Watchdog watchdog =
+        new Watchdog(alarms, "service " + service, Call.LIST, () -> onListingOverdue(number));
+    isListOutdated = false;
+    listings.put(number, watchdog);
+    watchdog.limit(view.isEmpty() ? FIRST_LISTING : Watchdog.SHORT_CALL);
+    threads.execute(() -> onListed(number, list(watchdog)));
+  }
+
+  private Set<Integer> list(Watchdog watchdog) {
     try {
-      found =
-          disk.list().stream()
-              .filter(shard -> shard >= 0 && shard < shardCount)
-              .collect(Collectors.toUnmodifiableSet());
+      return watchdog.run(disk::list).stream()
+          .filter(shard -> shard >= 0 && shard < shardCount)
+          .collect(Collectors.toSet());
     } catch (Throwable e) {
       LOG.error(
           "service {}: LocalShards.list has failed, so this node counts as empty and deletes nothing; the call is repeated after the next load",
           service,
           Throwables.readable(e));
+      return Set.of();
     }
-    onListed(found);
   }
 
-  private synchronized void onListed(Set<Integer> found) {
-    isListing = false;
-    update(found);
+  private synchronized void onListingOverdue(long number) {
+    if (listings.containsKey(number)) {
+      update(withChanges(shards()));
+      alarms.after(RETRY, () -> repeatListing(number));
+    }
+  }
+
+  private synchronized void repeatListing(long number) {
+    if (number == lastBegun && listings.containsKey(number)) {
+      if (listings.size() < MAX_LISTINGS) {
+        beginListing();
+      } else {
+        alarms.after(RETRY, () -> repeatListing(number));
+      }
+    }
+  }
+
+  private synchronized void onListed(long number, Set<Integer> found) {
+    boolean isLate = Optional.ofNullable(listings.remove(number)).orElseThrow().isOverdue();
+    if (number > lastApplied) {
+      lastApplied = number;
+      changes.values().removeIf(change -> change.after < number);
+      update(isLate ? withChanges(found) : found);
+    }
     if (isListOutdated) {
       refresh();
     }
   }
 
-  private void update(Set<Integer> shards) {
-    listed = Optional.of(shards);
+  private Set<Integer> shards() {
+    return view.orElse(View.EMPTY).shards;
+  }
+
+  private Set<Integer> withChanges(Set<Integer> listed) {
+    return Stream.concat(listed.stream(), changes.keySet().stream())
+        .filter(shard -> Optional.ofNullable(changes.get(shard)).map(Change::hasFiles).orElse(true))
+        .collect(Collectors.toSet());
+  }
+
+  private void update(Set<Integer> found) {
+    View before = view.orElse(View.EMPTY);
+    Set<Integer> shards = new HashSet<>(found);
+    shards.addAll(deletions.keySet());
+    // Shards also vanish when a listing fails, or a failed load cleans up. Neither gains any space.
+    boolean hasFreed =
+        tried.stream().anyMatch(shard -> before.shards.contains(shard) && !shards.contains(shard));
+    view = Optional.of(new View(Set.copyOf(shards), before.freed + (hasFreed ? 1 : 0)));
     onChange.run();
   }
 
-  /** Returns the shards whose deletion could begin now; none while another deletion is running. */
+  /** Returns the shards whose deletion could begin now; none while another is within its time. */
   synchronized Set<Integer> deletable() {
-    return listed.orElse(Set.of()).stream()
-        .filter(shard -> deletion.isEmpty() && !tried.contains(shard))
+    if (deletions.containsValue(false)) {
+      return Set.of();
+    }
+    return shards().stream()
+        .filter(shard -> !deletions.containsKey(shard) && !tried.contains(shard))
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the shards whose deletions are overdue. */
+  synchronized Set<Integer> blocked() {
+    return deletions.entrySet().stream()
+        .filter(Map.Entry::getValue)
+        .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }
 
@@ -140,57 +230,60 @@ final class ShardFiles {
    */
   synchronized void deleteAny(Stream<Integer> obsolete, BooleanSupplier isAllowed) {
     Optional<Integer> shard = obsolete.filter(deletable()::contains).findFirst();
-    if (shard.isPresent() && isAllowed.getAsBoolean()) {
-      Deletion next = new Deletion(shard.get(), new CountDownLatch(1));
-      deletion = Optional.of(next);
-      threads.execute(() -> delete(next, isAllowed));
+    if (shard.isPresent() && isAllowed.getAsBoolean() && locks.tryLock(shard.get())) {
+      deletions.put(shard.get(), false);
+      threads.execute(() -> delete(shard.get(), isAllowed));
     }
   }
 
-  private void delete(Deletion next, BooleanSupplier isAllowed) {
+  private void delete(int shard, BooleanSupplier isAllowed) {
     if (!isAllowed.getAsBoolean()) {
-      end(next);
-      onChange.run();
+      endDeletion(shard);
       return;
     }
+    String subject = "service %s, shard %s".formatted(service, shard);
+    LOG.info(
+        "{}: deleting its files here, because it serves elsewhere, and this node does not need them or may need their space",
+        subject);
+    Watchdog watchdog = new Watchdog(alarms, subject, Call.DELETE, () -> onDeletionOverdue(shard));
+    watchdog.limit(Watchdog.SHORT_CALL);
+    boolean isDeleted = false;
     try {
-      LOG.info(
-          "service {}: deleting shard {} here, because it serves elsewhere", service, next.shard);
-      disk.delete(next.shard);
+      watchdog.run(() -> {
+        disk.delete(shard);
+        return Done.getInstance();
+      });
+      isDeleted = true;
     } catch (Throwable e) {
-      LOG.error(
-          "service {}: deleting shard {} has failed", service, next.shard, Throwables.readable(e));
+      LOG.error("{}: deleting its files has failed", subject, Throwables.readable(e));
     } finally {
-      onDeleted(next);
+      onDeletionReturned(shard, isDeleted);
     }
   }
 
-  private synchronized void end(Deletion running) {
-    deletion = Optional.empty();
-    running.over.countDown();
+  private synchronized void onDeletionOverdue(int shard) {
+    deletions.replace(shard, true);
+    onChange.run();
   }
 
-  private synchronized void onDeleted(Deletion done) {
-    end(done);
-    tried.add(done.shard);
-    Background.after(times.retry).execute(() -> allowRetry(done.shard));
+  private synchronized void endDeletion(int shard) {
+    deletions.remove(shard);
+    locks.unlock(shard);
+    onChange.run();
+  }
+
+  private synchronized void onDeletionReturned(int shard, boolean isDeleted) {
+    tried.add(shard);
+    alarms.after(RETRY, () -> allowRetry(shard));
+    endDeletion(shard);
+    if (isDeleted) {
+      note(shard, /* hasFiles= */ false);
+    }
     refresh();
   }
 
   private synchronized void allowRetry(int shard) {
     tried.remove(shard);
     onChange.run();
-  }
-
-  /** Blocks while a shard is being deleted. */
-  void awaitDeletion(int shard) throws InterruptedException {
-    Optional<Deletion> running = running().filter(any -> any.shard == shard);
-    if (running.isPresent()) {
-      running.get().over.await();
-    }
-  }
-
-  private synchronized Optional<Deletion> running() {
-    return deletion;
   }
 }

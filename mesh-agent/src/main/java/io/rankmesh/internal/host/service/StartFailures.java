@@ -1,6 +1,7 @@
 package io.rankmesh.internal.host.service;
 
 import io.rankmesh.internal.protocol.service.ServiceReport.FailedStarts;
+import io.rankmesh.internal.time.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -19,48 +20,65 @@ public final class StartFailures {
   private static final int MAX_ERROR_LENGTH = 300;
 
   private final Set<Integer> ranks = new HashSet<>();
-  private final Backoff afterOutage = new Backoff(Duration.ofMinutes(1), Duration.ofHours(1));
-  private final Backoff afterPreparation =
-      new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
+  private final Wait afterOutage = new Wait(Duration.ofMinutes(1), Duration.ofHours(1));
+  private final Wait afterPreparation = new Wait(Duration.ofSeconds(1), Duration.ofMinutes(1));
   private String error = "";
   private boolean hasCausedOutage;
 
-  /** A wait that doubles with the first failure after each wait. */
-  private static final class Backoff {
-    final Duration min;
-    final Duration max;
-    Duration next;
-    Instant end = Instant.MIN;
+  /** What has failed. */
+  public enum Cause {
+    /** The preparation of a rank whose old member still serves. */
+    LOAD_FOR_MOVE,
+    /** The preparation of a rank that is down. */
+    LOAD,
+    /** A member that had its value. */
+    MEMBER
+  }
 
-    Backoff(Duration min, Duration max) {
-      this.min = min;
-      this.max = max;
-      this.next = min;
+  /** A wait that doubles with the first failure after each wait. */
+  private static final class Wait {
+    final Backoff lengths;
+    Instant end = Instant.MIN;
+    boolean isForMember;
+
+    Wait(Duration first, Duration longest) {
+      this.lengths = new Backoff(first, longest);
     }
 
-    void begin(Instant now) {
+    void begin(Cause cause, Instant now) {
       if (!now.isBefore(end)) {
-        end = now.plus(next);
-        next = Collections.min(List.of(next.multipliedBy(2), max));
+        end = now.plus(lengths.next());
+        isForMember = false;
       }
+      isForMember |= cause == Cause.MEMBER;
     }
 
     void reset() {
-      next = min;
+      lengths.reset();
       end = Instant.MIN;
     }
   }
 
-  /**
-   * Records a failure.
-   *
-   * @param isDown whether the rank has no member elsewhere
-   */
-  public void failed(int rank, String why, boolean isDown, Instant now) {
-    hasCausedOutage = isDown;
+  public void failed(int rank, String why, Cause cause, Instant now) {
+    hasCausedOutage = cause != Cause.LOAD_FOR_MOVE;
     ranks.add(rank);
     error = why.substring(0, Math.min(why.length(), MAX_ERROR_LENGTH));
-    (isDown ? afterOutage : afterPreparation).begin(now);
+    (hasCausedOutage ? afterOutage : afterPreparation).begin(cause, now);
+  }
+
+  /**
+   * Ends the present waits after failed loads, because a deletion has freed space. Later waits are
+   * no shorter for that.
+   *
+   * <p>The wait after a failed member goes on. Its files are deleted as soon as its rank serves
+   * elsewhere, so the host would otherwise stop a healthy member again and again.
+   */
+  public void spaceFreed() {
+    for (Wait wait : List.of(afterOutage, afterPreparation)) {
+      if (!wait.isForMember) {
+        wait.end = Instant.MIN;
+      }
+    }
   }
 
   /**

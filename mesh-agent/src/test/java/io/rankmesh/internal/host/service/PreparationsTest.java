@@ -17,9 +17,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,8 +31,9 @@ class PreparationsTest {
   private static final WorldId INDEX = new WorldId("index");
   private static final long CAPACITY = 10;
 
+  private final ManualAlarms alarms = new ManualAlarms();
   private final Preparations preparations =
-      new Preparations(1, CAPACITY, Duration.ofDays(1), getClass().getClassLoader());
+      new Preparations(1, CAPACITY, Duration.ofDays(1), getClass().getClassLoader(), alarms);
   private final List<String> steps = new CopyOnWriteArrayList<>();
   private final CompletableFuture<String> gate = new CompletableFuture<>();
 
@@ -141,27 +144,111 @@ class PreparationsTest {
   }
 
   @Test
+  @DisplayName("HA-44: a failed load is repeated until it succeeds, after waits that double")
   void aFailedLoadIsRepeatedUntilItSucceeds() {
-    Preparations eager =
-        new Preparations(
-            1, CAPACITY, Duration.ofDays(1), getClass().getClassLoader(), Duration.ZERO);
+    List<Integer> waits = List.of(3, 6, 12, 24, 48, 60, 60);
     AtomicInteger attempts = new AtomicInteger();
     Task task =
-        eager.start(
-            request(
-                0,
-                () -> {
-                  if (attempts.incrementAndGet() < 3) {
-                    throw new IOException("the disk is busy");
-                  }
-                  return "value";
-                }),
-            () -> {});
+        start(
+            /* rank= */ 0,
+            "broken",
+            () -> {
+              if (attempts.incrementAndGet() <= waits.size()) {
+                throw new IOException("the disk is busy");
+              }
+              return "value";
+            });
+
+    for (int seconds : waits) {
+      Waiting.until("the failure", () -> preparations.loads(INDEX).held().isEmpty());
+      int before = attempts.get();
+      alarms.pass(Duration.ofSeconds(seconds).minusNanos(1));
+      assertThat(preparations.loads(INDEX).held()).isEmpty();
+      assertThat(attempts).hasValue(before);
+      alarms.pass(Duration.ofNanos(1));
+      Waiting.until("the attempt", () -> attempts.get() == before + 1);
+    }
 
     get(task.value());
-
-    assertThat(attempts).hasValue(3);
     assertThat(task.error()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("HA-43: a load that hangs keeps the others waiting only until it is overdue")
+  void anOverdueLoadLetsTheNextOneBegin() {
+    Task hanging = running(gate::join);
+    start(/* rank= */ 1, "slow", gate::join);
+    start(/* rank= */ 2, "last", () -> "");
+
+    alarms.pass(Duration.ofDays(1));
+    assertThat(preparations.loads(INDEX).queued()).containsExactly(2);
+    assertThat(preparations.loads(INDEX).overdue()).containsExactly(0);
+    assertThat(preparations.loads(INDEX).blocked()).isEmpty();
+
+    preparations.release(hanging);
+    assertThat(preparations.loads(INDEX).overdue()).isEmpty();
+    assertThat(preparations.loads(INDEX).blocked()).contains(Set.of(0));
+    gate.complete("");
+  }
+
+  private List<Task> prepareAll(int count, Object value) {
+    List<Task> tasks =
+        IntStream.range(0, count)
+            .mapToObj(rank -> preparations.start(request(rank, () -> value), () -> {}))
+            .toList();
+    tasks.forEach(task -> get(task.value()));
+    return tasks;
+  }
+
+  @Test
+  @DisplayName("HA-43: many closes share a few threads")
+  void closesShareThreads() {
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    AutoCloseable value =
+        () -> {
+          threads.add(Thread.currentThread());
+          gate.join();
+        };
+    prepareAll(3 * ApplicationThreads.WIDTH, value).forEach(preparations::release);
+
+    gate.complete("");
+    get(preparations.whenClosed());
+
+    assertThat(threads).hasSizeLessThanOrEqualTo(ApplicationThreads.WIDTH);
+  }
+
+  @Test
+  void aValueWithNothingToCloseIsGivenUpOnTheCallingThread() {
+    List<Thread> notifiers = new CopyOnWriteArrayList<>();
+    Task task =
+        preparations.start(
+            request(/* rank= */ 0, () -> "value"), () -> notifiers.add(Thread.currentThread()));
+    get(task.value());
+
+    preparations.release(task);
+
+    assertThat(preparations.loads(INDEX).held()).isEmpty();
+    assertThat(notifiers).contains(Thread.currentThread());
+  }
+
+  @Test
+  @DisplayName("HA-43: more hanging closes than there are threads hold up no other close")
+  void hangingClosesHoldUpNoOther() {
+    int count = ApplicationThreads.WIDTH + 1;
+    List<Task> hanging = prepareAll(count, (AutoCloseable) gate::join);
+    Task healthy = start(/* rank= */ count, "healthy", () -> "");
+    get(healthy.value());
+
+    hanging.forEach(preparations::release);
+    preparations.release(healthy);
+
+    Waiting.until(
+        "the close",
+        () -> {
+          alarms.pass(ApplicationThreads.SLOW_CALL);
+          return steps.contains("close healthy");
+        });
+    gate.complete("");
   }
 
   @ParameterizedTest
@@ -307,6 +394,7 @@ class PreparationsTest {
             new Request(INDEX.proc(0), "member", 0, 0, Optional.of(gate::get), Duration.ZERO),
             () -> changed.complete(""));
 
+    alarms.pass(Duration.ZERO);
     get(changed);
     assertThat(preparations.loads(INDEX))
         .isEqualTo(new Loads(Set.of(0), Set.of(), Set.of(0), false, Optional.empty()));

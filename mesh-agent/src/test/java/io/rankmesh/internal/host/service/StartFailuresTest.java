@@ -2,6 +2,7 @@ package io.rankmesh.internal.host.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.internal.host.service.StartFailures.Cause;
 import io.rankmesh.internal.protocol.service.ServiceReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,14 +20,14 @@ class StartFailuresTest {
 
   @Test
   void theBackoffDoublesWithEachTrialAndNotWithEachRank() {
-    failures.failed(0, "disk full", true, at(0));
-    failures.failed(1, "disk full", true, at(1));
+    failures.failed(0, "disk full", Cause.MEMBER, at(0));
+    failures.failed(1, "disk full", Cause.MEMBER, at(1));
     assertThat(failures.isBackingOff(1, at(59))).isTrue();
     assertThat(failures.isBackingOff(2, at(59))).isFalse();
     assertThat(failures.isBackingOff(1, at(60))).isFalse();
 
     failures.started(0);
-    failures.failed(0, "disk full", true, at(60));
+    failures.failed(0, "disk full", Cause.MEMBER, at(60));
 
     assertThat(failures.report(at(179)).isBackingOff()).isTrue();
     assertThat(failures.report(at(180)).isBackingOff()).isFalse();
@@ -34,8 +35,8 @@ class StartFailuresTest {
 
   @Test
   void aRecoveryClearsAllRanksButAStartOnlyItsOwn() {
-    failures.failed(0, "no database", false, at(0));
-    failures.failed(1, "no database", false, at(0));
+    failures.failed(0, "no database", Cause.LOAD_FOR_MOVE, at(0));
+    failures.failed(1, "no database", Cause.LOAD_FOR_MOVE, at(0));
 
     failures.started(0);
     assertThat(failures.report(at(1)).ranks()).containsExactly(1);
@@ -49,7 +50,7 @@ class StartFailuresTest {
     Instant now = at(0);
     List<Long> seconds = new ArrayList<>();
     while (seconds.size() < 8) {
-      failures.failed(0, "connection reset", false, now);
+      failures.failed(0, "connection reset", Cause.LOAD_FOR_MOVE, now);
       Duration left = failures.backoffLeft(now).orElseThrow();
       seconds.add(left.toSeconds());
       now = now.plus(left);
@@ -57,15 +58,27 @@ class StartFailuresTest {
     assertThat(seconds).containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 60L, 60L);
 
     failures.started(0);
-    failures.failed(0, "connection reset", false, now);
+    failures.failed(0, "connection reset", Cause.LOAD_FOR_MOVE, now);
     assertThat(failures.backoffLeft(now)).contains(Duration.ofSeconds(1));
   }
 
   @Test
   void anOutageLengthensTheBackoffOfAPreparation() {
-    failures.failed(0, "connection reset", false, at(0));
-    failures.failed(1, "no such column", true, at(0));
+    failures.failed(0, "connection reset", Cause.LOAD_FOR_MOVE, at(0));
+    failures.failed(1, "no such column", Cause.MEMBER, at(0));
 
     assertThat(failures.isBackingOff(1, at(59))).isTrue();
+  }
+
+  @Test
+  @DisplayName("HA-44: free space ends the wait after a failed load, and the next one is longer")
+  void freeSpaceEndsOnlyThePresentWait() {
+    failures.failed(/* rank= */ 0, "disk full", Cause.LOAD, at(0));
+
+    failures.spaceFreed();
+    assertThat(failures.report(at(1)).isBackingOff()).isFalse();
+    failures.failed(/* rank= */ 0, "disk full", Cause.LOAD, at(1));
+
+    assertThat(failures.backoffLeft(at(1))).contains(Duration.ofMinutes(2));
   }
 }

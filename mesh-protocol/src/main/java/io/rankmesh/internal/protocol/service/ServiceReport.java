@@ -23,8 +23,8 @@ import java.util.Set;
  * @param isReady whether a {@link HostMessage.ServicePlan} has ever called the host ready
  * @param prepared the ranks whose prepared values wait for their members
  * @param serving the ranks whose members have started, and have not been told to stop
- * @param hung by rank, what the members are doing that seem to hang in a handler, also while they
- *     are being stopped
+ * @param hung by rank, what the members are doing that seem to hang, also while they are being
+ *     stopped
  * @param isSettling whether a serving member has only just started, so that its start may still
  *     fail
  * @param failing the ranks whose members are on this host, and can't start or have an unusable
@@ -65,7 +65,8 @@ public record ServiceReport(
   /**
    * The deletions that the host could begin.
    *
-   * @param shards the local shards that nothing uses; none while a deletion runs
+   * @param shards the local shards that nothing uses; none while a deletion runs that is not
+   *     overdue
    * @param followedAtNanos when the host first followed the report's {@code plan}, by its own
    *     {@link System#nanoTime}. The time in which it may begin a deletion counts from then.
    */
@@ -78,7 +79,8 @@ public record ServiceReport(
    * @param held the ranks that take memory on the host, from the start of their load until their
    *     value is closed
    * @param queued the ranks whose preparations have not begun
-   * @param overdue the ranks whose preparations have run for longer than they should
+   * @param overdue the ranks whose preparations have run for longer than they should, and are still
+   *     wanted
    * @param hasFinishedAny whether any rank has ever been prepared or has served on the host
    * @param blocked the shards that the host can't load, because a call into the application for an
    *     earlier value or for their files has outlasted its time: a close, a deletion, or a
@@ -101,7 +103,8 @@ public record ServiceReport(
    *
    * @param error the latest error
    * @param hasCausedOutage whether that error came after the old member had stopped
-   * @param isBackingOff whether it is too early to move these ranks to the host again
+   * @param isBackingOff whether it is too early to move these ranks to the host again. A deletion
+   *     on the host ends the wait after failed preparations, but not that after a failed member.
    */
   @JsonTypeName("service-report.failed-starts")
   public record FailedStarts(
