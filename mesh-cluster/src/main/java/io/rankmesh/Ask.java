@@ -222,7 +222,12 @@ public final class Ask<R> {
       ServiceClient service = ServiceClient.of(mesh.world()).orElseThrow();
       ReplicaRead<R, T> read =
           new ReplicaRead<>(
-              mesh.slice(), mesh.layout, service::replicasOf, service::servingNode, sink);
+              mesh.slice(),
+              mesh.layout,
+              service::replicasOf,
+              service::servingNode,
+              service::isFailing,
+              sink);
       fanout = read;
       sink = read;
     }

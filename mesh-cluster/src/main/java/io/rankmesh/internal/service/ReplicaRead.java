@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +30,16 @@ import org.jspecify.annotations.Nullable;
  * request that an overloaded member has skipped goes no further. The first value counts. The other
  * requests are then cancelled, but stay open until their replicas respond, which keeps new reads
  * away from a silent one.
+ *
+ * <p>Now and then, a replica that counts as failing gets a copy of a read. A member that has
+ * stopped answering counts as hung until it answers again, and would otherwise get no chance to.
+ * The read never waits for such a <em>probe</em>, and only its value counts.
  */
 public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
   private final Slice slice;
   private final ServiceLayout layout;
   private final IntFunction<Optional<String>> servingNode;
+  private final IntPredicate isFailing;
   private final ReplySink<R, T> sink;
   private final List<Shard> shards;
 
@@ -50,6 +56,7 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
    * @param replicasOf returns the replicas to which a rank of the world belongs
    * @param servingNode returns the node of a rank of the world; empty if its member is known not to
    *     serve
+   * @param isFailing tests whether the member on a rank of the world counts as failing
    * @param sink gets the results by the positions of the shards in the slice
    */
   public ReplicaRead(
@@ -57,10 +64,12 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
       ServiceLayout layout,
       IntFunction<ReplicaSet> replicasOf,
       IntFunction<Optional<String>> servingNode,
+      IntPredicate isFailing,
       ReplySink<R, T> sink) {
     this.slice = slice;
     this.layout = layout;
     this.servingNode = servingNode;
+    this.isFailing = isFailing;
     this.sink = sink;
     this.undecided = layout.shards().size();
     this.shards = new ArrayList<>(undecided);
@@ -79,6 +88,7 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
     outlet = requests;
     changed.addAll(shards);
     advance();
+    shards.forEach(Shard::probe);
     reviewAfter(shards.stream().mapToLong(Shard::hedgeDelay).min().orElseThrow(), requests.now());
   }
 
@@ -110,10 +120,15 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
 
   @Override
   public void onReply(int position, Reply<R> reply) {
-    for (Attempt attempt : shards.get(layout.shardOf(position)).attempts) {
+    Shard shard = shards.get(layout.shardOf(position));
+    for (Attempt attempt : shard.attempts) {
       if (attempt.position == position) {
         attempt.end(reply);
+        return;
       }
+    }
+    if (reply instanceof Reply.Value && !shard.isDecided) { // from a probe
+      shard.decide(reply);
     }
   }
 
@@ -139,6 +154,9 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
 
     /** Whether a second replica has got the request, although the first may have handled it. */
     boolean isRepeated;
+
+    /** Whether the latest choice was between replicas that serve and others that don't. */
+    boolean isPartlyServing;
 
     Shard(int index, List<Integer> ranks, ReplicaSet replicas) {
       this.index = index;
@@ -182,12 +200,26 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
      */
     private int choose() {
       List<Integer> serving = untried.stream().filter(this::serves).toList();
+      isPartlyServing = !serving.isEmpty() && serving.size() < untried.size();
       List<Integer> elsewhere = serving.stream().filter(this::isOnAnotherNode).toList();
       List<Integer> best =
           !elsewhere.isEmpty() ? elsewhere : !serving.isEmpty() ? serving : untried;
       return attempts.stream().anyMatch(Attempt::hasErred)
           ? replicas.chooseForCheck(best)
           : replicas.choose(best, outlet().now());
+    }
+
+    /** Sends the read to a failing replica too, if one is due for that. */
+    void probe() {
+      for (int rank : isPartlyServing ? List.copyOf(untried) : List.<Integer>of()) {
+        if (isFailing.test(rank) && replicas.tryProbe(rank, outlet().now())) {
+          int position = slice.rankOf(rank);
+          untried.remove(Integer.valueOf(rank));
+          outlet().send(position);
+          // The first value does not withdraw it, because that could always come before its turn.
+          outlet().whenRefused(position, () -> outlet().withdraw(position));
+        }
+      }
     }
 
     private boolean isSkipped() {

@@ -232,6 +232,12 @@ public final class ServiceClient implements Directory, ObservedService {
         .map(ProcInfo::node);
   }
 
+  public boolean isFailing(int rank) {
+    return running(watch.state().rank(rank))
+        .filter(proc -> MemberState.of(proc) == MemberState.FAILING)
+        .isPresent();
+  }
+
   @Override
   public WorldId id() {
     return declaration.id();

@@ -99,6 +99,38 @@ class ReplicaReadTest {
     assertThat(run(100, 50, GOOD)).allMatch(Read::isAnswered);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"GOOD", "INVALID"})
+  @DisplayName(
+      "PA-34: a replica that counts as failing gets a probe each 5 s, which delays no read")
+  void aFailingReplicaIsProbed(Kind kind) {
+    first.isBelievedToFail = true;
+    first.state = State.SILENT;
+
+    List<Read> reads = run(/* count= */ 120, /* interval= */ 100, kind);
+
+    assertThat(first.received).isEqualTo(3);
+    assertThat(reads).allMatch(read -> read.latency == 10 && read.withdrawn.isEmpty());
+  }
+
+  @Test
+  void theErrorOfAProbeFailsNoRead() {
+    first.isBelievedToFail = true;
+    first.alwaysThrows = true;
+    first.millis = read -> 1;
+
+    assertThat(run(/* count= */ 120, /* interval= */ 100, GOOD)).allMatch(Read::isAnswered);
+  }
+
+  @Test
+  void aProbeDoesNotWaitForAMemberThatCannotStart() {
+    first.isBelievedToFail = true;
+    first.state = State.REFUSING;
+
+    assertThat(run(/* count= */ 1, /* interval= */ 0, GOOD).getFirst().withdrawn)
+        .containsExactly(0);
+  }
+
   @Test
   void aLargeFailoverLeavesRoomForTheNextOne() {
     for (Member member : shard.members) {

@@ -53,6 +53,7 @@ final class SimulatedShard {
     Predicate<Read> errs = read -> false;
     boolean skips;
     boolean isBelievedToLoad;
+    boolean isBelievedToFail;
     int received;
     private long busyUntil;
   }
@@ -121,7 +122,9 @@ final class SimulatedShard {
                   Optional.of(members.get(rank))
                       .filter(
                           member -> member.state != State.UNREACHABLE && !member.isBelievedToLoad)
+                      .filter(member -> !member.isBelievedToFail)
                       .map(member -> member.node),
+              rank -> members.get(rank).isBelievedToFail,
               ReplySink.<Integer>stream((shard, reply) -> {
                 result = reply;
                 latency = now - sentAt;

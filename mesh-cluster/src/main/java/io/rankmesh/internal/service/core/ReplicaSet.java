@@ -42,6 +42,8 @@ public final class ReplicaSet {
   /** A replica seems down after this silence, or after half of a read's timeout if that is less. */
   private static final long MAX_SILENCE = Duration.ofSeconds(5).toNanos();
 
+  private static final long PROBE_INTERVAL = Duration.ofSeconds(5).toNanos();
+
   private final Map<Integer, Replica> replicas = new HashMap<>();
   private final HedgeBudget budget;
   private final OutlierDetector outliers = new OutlierDetector();
@@ -66,6 +68,8 @@ public final class ReplicaSet {
 
     /** The time since which the replica has had an open request without sending any reply. */
     OptionalLong silentSince = OptionalLong.empty();
+
+    OptionalLong probedAt = OptionalLong.empty();
 
     void measure(long sample, long now) {
       latency = Math.min(lastLatency, sample);
@@ -114,6 +118,17 @@ public final class ReplicaSet {
         ranks,
         Comparator.comparing((Integer rank) -> outliers.isEjected(rank, now))
             .thenComparing(this::replica, order));
+  }
+
+  /** Returns whether a replica that counts as failing is due for a copy of a read. */
+  public synchronized boolean tryProbe(int rank, long now) {
+    Replica replica = replica(rank);
+    boolean isDue =
+        replica.probedAt.isEmpty() || now - replica.probedAt.getAsLong() >= PROBE_INTERVAL;
+    if (isDue) {
+      replica.probedAt = OptionalLong.of(now);
+    }
+    return isDue;
   }
 
   // Requests. Each one that was sent ends with one call of onReply, onFailure or onNotHandled.
