@@ -210,10 +210,11 @@ public sealed interface WorldCause {
   }
 
   /**
-   * The member of a service has been in one call of a handler for longer than {@code
-   * mesh.proc.hang-timeout}. It keeps running, and serves again if the call returns.
+   * For longer than {@code mesh.proc.hang-timeout}, the member of a service has been in one call of
+   * a handler, or has let its asks time out and answered none. It keeps running, and serves again
+   * if the call returns, or if it answers an ask.
    *
-   * @param activity that call, as it was when the timeout expired
+   * @param activity that call or those asks, as they were when the timeout expired
    */
   @JsonTypeName("world-cause.member-hangs")
   record MemberHangs(String node, ProcId proc, String activity) implements WorldCause {

@@ -11,7 +11,7 @@ public enum MemberState {
   SERVING,
   /** Its preparation or its start is in progress, or waits for its turn. */
   LOADING,
-  /** It keeps failing, hangs in a handler, or is stuck while it should stop. */
+  /** It keeps failing, hangs, or is stuck while it should stop. */
   FAILING,
   /** Its rank is not running, or its node is unreachable. */
   MISSING;

@@ -73,7 +73,10 @@ public final class MailboxPort implements InboundPort {
     this.messages = messages;
     this.receiver = receiver.unsafeUpcast();
     this.kind = kind;
-    this.requests = router.requests().new OfPort(proc, id.owner(), maxOngoingAsks, work);
+    this.requests =
+        router.requests()
+        .new OfPort(
+            proc, id.owner(), maxOngoingAsks, work, /* mayHang= */ kind == Kind.INHERITABLE);
   }
 
   @Override
@@ -154,6 +157,11 @@ public final class MailboxPort implements InboundPort {
   /** Returns whether any request to this port has been answered. */
   public boolean hasReplied() {
     return requests.hasReplied();
+  }
+
+  /** Returns for how long the receiver has let its asks time out, and answered none, if so. */
+  public Optional<UnansweredAsks.Silence> silence() {
+    return requests.silence();
   }
 
   /**

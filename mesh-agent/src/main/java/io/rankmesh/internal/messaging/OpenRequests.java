@@ -84,6 +84,9 @@ public final class OpenRequests {
    */
   private static final Duration LAST_REPLY = Duration.ofMillis(100);
 
+  /** How long a port listens for the reply to an ask that has timed out. */
+  private static final Duration LATE_REPLY = Duration.ofMinutes(5);
+
   /** Whether a class is a string, a number or a flat record of those. */
   private static final ClassValue<Boolean> IS_IMMUTABLE =
       new ClassValue<>() {
@@ -140,6 +143,11 @@ public final class OpenRequests {
     private volatile long sweptAt = AwakeClock.nanos();
     private volatile long nextWarningAt = sweptAt;
     private volatile boolean hasReplied;
+    private final UnansweredAsks unanswered = new UnansweredAsks(sweptAt);
+
+    /** Limits the listeners for late replies if there is no {@link #work}. Nobody awaits it. */
+    private final Optional<OngoingWork> lateWork;
+
     private final LoadShedder shedder = new LoadShedder();
     private final LinkedProc proc;
     private final Target smallReplies;
@@ -152,8 +160,18 @@ public final class OpenRequests {
 
     private final AtomicReference<@Nullable Runnable> onRoom = new AtomicReference<>();
 
-    OfPort(LinkedProc proc, ActorId actor, OptionalInt maxOngoing, Optional<OngoingWork> work) {
+    /**
+     * @param mayHang whether {@link #silence} is needed, for which a late reply counts too
+     */
+    OfPort(
+        LinkedProc proc,
+        ActorId actor,
+        OptionalInt maxOngoing,
+        Optional<OngoingWork> work,
+        boolean mayHang) {
       this.work = work;
+      this.lateWork =
+          mayHang && work.isEmpty() ? Optional.of(new OngoingWork(LATE_REPLY)) : Optional.empty();
       this.proc = proc;
       this.maxOngoing = maxOngoing;
       // Replies have their own lanes, so that they never wait for the actors of the caller's node.
@@ -178,7 +196,7 @@ public final class OpenRequests {
     private void closeOverdue(long now) {
       if (now - sweptAt > LATE) {
         sweptAt = now;
-        open.stream().filter(request -> request.isOverdue(now)).forEach(it -> it.close(TOO_LATE));
+        open.stream().filter(request -> request.isOverdue(now)).forEach(Request::expire);
       }
     }
 
@@ -232,6 +250,12 @@ public final class OpenRequests {
       return hasReplied;
     }
 
+    Optional<UnansweredAsks.Silence> silence() {
+      long now = AwakeClock.nanos();
+      closeOverdue(now); // no further request may arrive to do that
+      return unanswered.silence(now);
+    }
+
     boolean isAnyAwaited() {
       long now = AwakeClock.nanos();
       return open.stream()
@@ -243,6 +267,7 @@ public final class OpenRequests {
      * handling has begun. The port or the link returns the others to their senders.
      */
     void failAll(FailureCause cause) {
+      lateWork.ifPresent(OngoingWork::giveUp);
       fail(open, cause);
     }
 
@@ -285,7 +310,7 @@ public final class OpenRequests {
     private volatile boolean hasThrown;
     private volatile boolean isOrphan;
     private volatile @Nullable FailureCause blamed;
-    private volatile OngoingWork.@Nullable Piece work; // null unless it may use a prepared value
+    private volatile OngoingWork.@Nullable Piece work; // null unless a late reply matters
     private long begunAt; // written before the actor gets the reply reference
     private volatile Trace trace = Trace.NONE;
 
@@ -398,13 +423,25 @@ public final class OpenRequests {
       }
     }
 
+    /** Closes a request whose caller has stopped waiting. */
+    private void expire() {
+      // An exception explains a missing reply, and the member that has thrown it is gone.
+      boolean isOwed = hasBegun && !hasThrown && !isOrphan;
+      if (isOwed && port.lateWork.isPresent()) {
+        work = port.lateWork.get().begin();
+      }
+      if (close(TOO_LATE) && isOwed) {
+        port.unanswered.onTimeout(type, arrivedAt);
+      }
+    }
+
     /** Listens for the reply to a closed request, because only that shows the end of its work. */
     private void awaitLateReply() {
       OngoingWork.Piece begun = work;
       if (begun != null) {
         long now = AwakeClock.nanos();
         long sinceTimeout = now - arrivedAt - replyTo.timeout().toNanos();
-        LateReply listener = new LateReply(begun);
+        LateReply listener = new LateReply(begun, port.unanswered);
         refs.open(name, listener);
         begun.abandon(now - Math.max(0, sinceTimeout), now, listener.closer(refs, name));
       }
@@ -472,6 +509,7 @@ public final class OpenRequests {
           endWork(); // only now, because serializing the reply may read the prepared value
         }
       } else {
+        port.unanswered.onReply(AwakeClock.nanos());
         endWork();
       }
     }
@@ -479,11 +517,14 @@ public final class OpenRequests {
     private void send(Object reply) {
       long now = AwakeClock.nanos();
       port.shedder.onReplied(type, begunAt, now);
+      port.unanswered.onReply(now);
       if (isOverdue(now)) {
         trace.fail(TOO_LATE);
         return;
       }
-      port.hasReplied = true;
+      if (!port.hasReplied) { // reading is cheaper than writing
+        port.hasReplied = true;
+      }
       ask.onReply(rank, now);
       Object value;
       MessageBody body;
@@ -558,10 +599,12 @@ public final class OpenRequests {
   }
 
   /** The handler of a request that was closed while its actor was working on it. */
-  private record LateReply(OngoingWork.Piece work) implements Consumer<Object> {
+  private record LateReply(OngoingWork.Piece work, UnansweredAsks unanswered)
+      implements Consumer<Object> {
     @Override
     public void accept(Object reply) {
       if (!(reply instanceof AskCancelled)) {
+        unanswered.onReply(AwakeClock.nanos());
         work.end();
       }
     }

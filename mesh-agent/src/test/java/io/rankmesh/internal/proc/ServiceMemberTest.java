@@ -659,6 +659,37 @@ class ServiceMemberTest {
     assertThat(starts).hasValue(1);
   }
 
+  @Test
+  @DisplayName(
+      "HA-44: reloads back off, although each member handles a cast before its start fails")
+  void reloadsForFailedStartsBackOff() {
+    startWithValue(spawn ->
+        Behaviors.setup(context -> {
+          self = context.getSelf();
+          handled.ref().tell("started");
+          return Behaviors.receiveMessage(message -> {
+            if (message.equals("check")) {
+              throw new IllegalStateException("the index is broken");
+            }
+            handled.ref().tell(message);
+            return Behaviors.same();
+          });
+        }));
+
+    for (int backoff : List.of(200, 400, 800, 1600)) {
+      handled.expectMessage("started");
+      cast(1);
+      handled.expectMessage(1);
+      self.tell("check");
+      Waiting.until("the failure", () -> !isMemberRunning());
+      pass(Duration.ofMillis(backoff));
+    }
+
+    handled.expectMessage("started");
+    assertThat(states).anyMatch(State.Failing.class::isInstance);
+    assertThat(warnings()).noneMatch(text -> text.contains("prepared again"));
+  }
+
   // Stops
 
   static Stream<ProcMessage> stops() {

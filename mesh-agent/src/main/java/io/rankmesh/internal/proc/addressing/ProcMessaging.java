@@ -27,6 +27,7 @@ import io.rankmesh.internal.messaging.OngoingWork;
 import io.rankmesh.internal.messaging.OrphanedRequests;
 import io.rankmesh.internal.messaging.Outcome;
 import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.internal.messaging.UnansweredAsks;
 import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcClient;
 import io.rankmesh.internal.proc.ProcSetup;
@@ -226,6 +227,11 @@ public final class ProcMessaging implements LinkedProc {
   public boolean hasReplied(ActorId actor) {
     MailboxPort inbox = ports.get(actor.inbox());
     return inbox != null && inbox.hasReplied();
+  }
+
+  /** Returns for how long an actor has let its asks time out, and answered none, if so. */
+  public Optional<UnansweredAsks.Silence> silence(ActorId actor) {
+    return Optional.ofNullable(ports.get(actor.inbox())).flatMap(MailboxPort::silence);
   }
 
   /**

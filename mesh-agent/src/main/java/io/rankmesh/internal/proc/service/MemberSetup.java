@@ -24,7 +24,7 @@ public record MemberSetup<M>(
      */
     record Serving(boolean isSettled) implements State {}
 
-    /** The member has been in the handler that {@code activity} describes for a long time. */
+    /** For a long time, the member has been in one handler, or has answered none of its asks. */
     record Hung(String activity) implements State {}
 
     /** The member can't start, keeps failing right after its start, or has an unusable value. */

@@ -15,10 +15,10 @@ import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.internal.proc.lifecycle.ActorGuard.Failure;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
-import io.rankmesh.internal.proc.lifecycle.ActorThread;
 import io.rankmesh.internal.proc.lifecycle.UserCode;
 import io.rankmesh.internal.proc.service.MemberSetup.State;
 import io.rankmesh.internal.telemetry.service.ServiceTelemetry;
+import io.rankmesh.internal.time.Backoff;
 import io.rankmesh.internal.time.Timers;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ResourceMessage.RankStatus;
@@ -31,7 +31,6 @@ import io.rankmesh.topology.ValueOverlay;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -52,9 +51,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ServiceMember<M> {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceMember.class);
-  private static final Duration MIN_BACKOFF = Duration.ofMillis(200);
-
-  private static final Duration MAX_BACKOFF = Duration.ofSeconds(3);
 
   /**
    * A member that has run for this long counts as successfully started. A member whose restart
@@ -90,11 +86,10 @@ public final class ServiceMember<M> {
   private final ProcMessaging messaging;
   private final ServiceTelemetry telemetry;
   private final ValueHealth health = new ValueHealth();
+  private final HangDetector hangs;
+  private final Backoff backoff = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(3));
   private final List<OrphanedRequests> orphans = new ArrayList<>();
   private boolean isReloadDue;
-  private Optional<ActorThread.Observation> handler = Optional.empty();
-  private Instant handlerSeenAt = Instant.MIN;
-  private Duration backoff = MIN_BACKOFF;
   private State state = new State.Loading();
   private Phase phase = Phase.PREPARING;
   private int failedStarts;
@@ -130,6 +125,7 @@ public final class ServiceMember<M> {
     this.actors = actors;
     this.messaging = messaging;
     this.telemetry = telemetry;
+    this.hangs = new HangDetector(setup.settings().hangTimeout());
     this.startedAt = setup.awakeTime();
   }
 
@@ -228,7 +224,7 @@ public final class ServiceMember<M> {
     return Optional.empty();
   }
 
-  /** Looks for a handler that hangs, and for the recovery of a member. */
+  /** Looks for a member that hangs, and for its recovery. */
   private void check() {
     if (ledger.isStopping() || phase == Phase.PREPARING || phase == Phase.STARTING) {
       return;
@@ -239,28 +235,23 @@ public final class ServiceMember<M> {
             .findAny()
             .map(GuardedActor::guard);
     boolean wasUnusable = health.isUnusable();
-    guard.flatMap(ActorGuard::handled).ifPresent(this::onHandled);
-    boolean hangs = hangs(guard.map(it -> it.thread().observe()));
-    if (hangs && state instanceof State.Serving) {
-      String activity = actors.activity(id).orElse("in a handler");
+    if (phase == Phase.SETTLED) { // until then, its start may still fail
+      guard.flatMap(ActorGuard::handled).ifPresent(this::onHandled);
+    }
+    Optional<String> hang =
+        hangs.hangsInHandler(guard.map(it -> it.thread().observe()), setup.awakeTime())
+            ? actors.activity(id).or(() -> Optional.of("in a handler"))
+            : hangs.hangsInAsks(messaging.silence(id));
+    if (hang.isPresent() && state instanceof State.Serving) {
+      String activity = hang.get();
       LOG.warn(
           "{}: seems to hang, {}; restart its rank, or raise mesh.proc.hang-timeout if that is normal",
           name,
           activity);
       report(new State.Hung(activity));
-    } else if (wasUnusable || (!hangs && state instanceof State.Hung)) {
+    } else if (wasUnusable || (hang.isEmpty() && state instanceof State.Hung)) {
       report(new State.Serving(/* isSettled= */ true));
     }
-  }
-
-  /** Returns whether all checks for the hang timeout have found the same call of a handler. */
-  private boolean hangs(Optional<ActorThread.Observation> observed) {
-    if (!observed.equals(handler)) {
-      handler = observed;
-      handlerSeenAt = setup.awakeTime();
-    }
-    return observed.filter(ActorThread.Observation::isBusy).isPresent()
-        && !setup.awakeTime().isBefore(handlerSeenAt.plus(setup.settings().hangTimeout()));
   }
 
   /**
@@ -307,8 +298,13 @@ public final class ServiceMember<M> {
     }
   }
 
+  /** The successor of a member that has thrown may hand its asks to the same pool. */
+  private boolean staysHung() {
+    return state instanceof State.Hung && hangs.hangsInAsks(messaging.silence(id)).isPresent();
+  }
+
   private void report(State next) {
-    if (next instanceof State.Serving && health.isUnusable()) {
+    if (next instanceof State.Serving && (health.isUnusable() || staysHung())) {
       return;
     }
     ProcAgentCommand reload = new ProcAgentCommand.ReloadDue();
@@ -339,8 +335,13 @@ public final class ServiceMember<M> {
       messaging.orphanRequests(id).ifPresent(this::awaitReplies);
     }
     if (!ledger.isStopping()) {
+      boolean hasFailedToStart = hasFailedToStart(signal, failure);
+      if (!hasFailedToStart) { // what it has handled before such a failure says nothing of its
+        // value
+        ended.get().guard().handled().ifPresent(this::onHandled);
+      }
       judgeValue(ended.get().guard(), signal);
-      judgeStart(signal, failure);
+      judgeStart(signal, hasFailedToStart);
       telemetry.of(id.world()).forEach(observer -> observer.onRestart(id.owner().rank().value()));
     }
     boolean isSuppressed =
@@ -352,8 +353,7 @@ public final class ServiceMember<M> {
     if (restartsNow) {
       start();
     } else {
-      timers.startSingleTimer(new ProcAgentCommand.StartMember(), backoff);
-      backoff = Collections.min(List.of(backoff.multipliedBy(2), MAX_BACKOFF));
+      timers.startSingleTimer(new ProcAgentCommand.StartMember(), backoff.next());
     }
     return continues;
   }
@@ -378,7 +378,6 @@ public final class ServiceMember<M> {
 
   /** Decides whether the member that has just terminated has shown its value to be unusable. */
   private void judgeValue(ActorGuard<?> guard, Terminated signal) {
-    guard.handled().ifPresent(this::onHandled);
     if (!health.isUnusable()
         && guard.failedMessage().isPresent()
         && signal instanceof ChildFailed failed) {
@@ -400,19 +399,21 @@ public final class ServiceMember<M> {
     }
   }
 
-  /** Decides whether the member that has just terminated counts as a failed start. */
-  private void judgeStart(Terminated signal, Optional<Failure> failure) {
-    boolean hasLasted = setup.awakeTime().isAfter(startedAt.plus(SETTLING_TIME));
-    boolean hasReplied = messaging.hasReplied(id);
-    if (hasReplied || hasLasted) {
-      backoff = MIN_BACKOFF;
-    }
-    boolean hasFailedEarly =
-        phase == Phase.STARTED
-            && !hasReplied
+  /** Returns whether the member that has just terminated counts as a failed start. */
+  private boolean hasFailedToStart(Terminated signal, Optional<Failure> failure) {
+    return phase == Phase.STARTING
+        || (phase == Phase.STARTED
+            && !messaging.hasReplied(id)
             && signal instanceof ChildFailed
-            && failure.orElse(Failure.BY_ITSELF) == Failure.BY_ITSELF;
-    if (phase != Phase.STARTING && !hasFailedEarly) {
+            && failure.orElse(Failure.BY_ITSELF) == Failure.BY_ITSELF);
+  }
+
+  private void judgeStart(Terminated signal, boolean hasFailedToStart) {
+    boolean hasLasted = setup.awakeTime().isAfter(startedAt.plus(SETTLING_TIME));
+    if (hasLasted || messaging.hasReplied(id)) {
+      backoff.reset();
+    }
+    if (!hasFailedToStart) {
       failedStarts = 0;
       report(new State.Serving(/* isSettled= */ true));
     } else if (++failedStarts >= MAX_FAILED_STARTS || hasLasted) {

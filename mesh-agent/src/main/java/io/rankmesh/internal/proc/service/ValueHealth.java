@@ -1,6 +1,7 @@
 package io.rankmesh.internal.proc.service;
 
 import com.fasterxml.jackson.core.JacksonException;
+import io.rankmesh.internal.time.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -31,13 +32,12 @@ final class ValueHealth {
   private static final int MIN_FAILURES = 10;
   private static final Duration MIN_DURATION = Duration.ofSeconds(5);
   private static final Duration MAX_GAP = Duration.ofMinutes(1);
-  private static final Duration MIN_BACKOFF = Duration.ofMinutes(1);
-  private static final Duration MAX_BACKOFF = Duration.ofHours(1);
   private static final int MAX_CAUSES = 20;
 
+  private final Backoff reloads = new Backoff(Duration.ofMinutes(1), Duration.ofHours(1));
   private OptionalInt repeatable = OptionalInt.empty();
   private Optional<Streak> streak = Optional.empty();
-  private Duration backoff = MIN_BACKOFF;
+  private boolean hasValueWorked;
 
   /** Failures with the same error, between which no message was handled. */
   private static final class Streak {
@@ -60,7 +60,7 @@ final class ValueHealth {
   void onHandled(int message, boolean isRepetition) {
     repeatable = isRepetition ? OptionalInt.of(message) : OptionalInt.empty();
     streak = Optional.empty();
-    backoff = Duration.ZERO;
+    hasValueWorked = true;
   }
 
   /**
@@ -133,14 +133,16 @@ final class ValueHealth {
    * message was ever handled also waits for a backoff, because a new one will probably fail too.
    */
   Duration reloadDelay(Duration loadTime) {
-    return Collections.max(List.of(loadTime, backoff));
+    return hasValueWorked ? loadTime : Collections.max(List.of(loadTime, reloads.peek()));
   }
 
   void onReload() {
     streak = Optional.empty();
-    backoff =
-        backoff.isZero()
-            ? MIN_BACKOFF
-            : Collections.min(List.of(backoff.multipliedBy(2), MAX_BACKOFF));
+    if (hasValueWorked) {
+      reloads.reset();
+    } else {
+      reloads.next();
+    }
+    hasValueWorked = false;
   }
 }
