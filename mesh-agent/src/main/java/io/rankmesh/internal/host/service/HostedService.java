@@ -269,8 +269,10 @@ final class HostedService {
     used.forEach((proc, task) ->
         task.error()
             .ifPresent(why -> {
-              members.put(proc, new State.Failing(why));
-              unprepared.add(proc);
+              // If the member was failing already, this is a reload, and the member is to blame.
+              if (!(members.put(proc, new State.Failing(why)) instanceof State.Failing)) {
+                unprepared.add(proc);
+              }
             }));
     members.forEach((proc, state) -> {
       if (state instanceof State.Failing failing) {

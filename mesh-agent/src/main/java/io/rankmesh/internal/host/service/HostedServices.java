@@ -98,7 +98,7 @@ public final class HostedServices {
     this.capacity = capacity;
     this.preparations =
         new Preparations(concurrentPreparations, capacity, workTimeout, loader, alarms);
-    Executor diskThreads = new ApplicationThreads("mesh-local-shards", loader, alarms);
+    Executor diskThreads = new CallThreads("mesh-local-shards", loader, alarms);
     this.host =
         new HostedService.Host(
             agent, preparations, diskThreads, alarms, isShuttingDown, this::reportSoon);

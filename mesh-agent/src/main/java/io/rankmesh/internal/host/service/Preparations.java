@@ -1,14 +1,12 @@
 package io.rankmesh.internal.host.service;
 
 import akka.Done;
-import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.host.service.LoadQueue.ShardId;
 import io.rankmesh.internal.host.service.Watchdog.Call;
 import io.rankmesh.internal.messaging.OngoingWork;
 import io.rankmesh.internal.proc.service.PreparedValue;
 import io.rankmesh.internal.protocol.service.ServiceReport.Loads;
-import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.Backoff;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
@@ -31,9 +29,7 @@ import org.slf4j.LoggerFactory;
  * Runs the {@link Preparation}s of a node when its {@link LoadQueue} admits them, repeats those
  * that fail, and closes their values.
  *
- * <p>A value is closed only when its {@link OngoingWork} has ended or has timed out, because a
- * query that reads a closed file mapping can crash the JVM. Until then, the value keeps its memory
- * and its shard.
+ * <p>A value keeps its memory and its shard until the {@link ValueCloser} has closed it.
  *
  * <p>Thread-safe. It is not part of an actor, because it must still close a value that arrives
  * after the host has stopped.
@@ -43,17 +39,10 @@ public final class Preparations {
   private static final Duration FIRST_RETRY = Duration.ofSeconds(3);
   private static final Duration LONGEST_RETRY = Duration.ofMinutes(1);
 
-  /** After this time without a reply, an ask has probably been forgotten, and delays no close. */
-  private static final Duration LONGEST_WORK = Duration.ofMinutes(5);
-
   private final LoadQueue queue;
-  private final Duration workTimeout;
+  private final ValueCloser closer;
   private final Alarms alarms;
   private final Executor loadThreads;
-
-  /** Separate, so that no load waits behind the closes of a whole service. */
-  private final Executor closeThreads;
-
   private final Map<WorldId, Duration> longestLoads = new HashMap<>();
 
   /**
@@ -85,10 +74,9 @@ public final class Preparations {
   Preparations(
       int maxRunning, long capacityBytes, Duration workTimeout, ClassLoader loader, Alarms alarms) {
     this.queue = new LoadQueue(maxRunning, capacityBytes);
-    this.workTimeout = workTimeout;
+    this.closer = new ValueCloser(workTimeout, loader, alarms);
     this.alarms = alarms;
-    this.loadThreads = new ApplicationThreads("mesh-preparation", loader, alarms);
-    this.closeThreads = new ApplicationThreads("mesh-close", loader, alarms);
+    this.loadThreads = new CallThreads("mesh-preparation", loader, alarms);
   }
 
   /**
@@ -177,7 +165,7 @@ public final class Preparations {
       queue.remove(task);
       task.retryWait.complete(Done.getInstance());
       task.loading.ifPresent(Watchdog::cancelLoad);
-      task.value.thenAccept(value -> closeAfterWork(task, value));
+      task.value.thenAccept(value -> close(task, value));
     }
   }
 
@@ -199,13 +187,9 @@ public final class Preparations {
       Optional<?> old = task.value.join();
       task.value = new CompletableFuture<>();
       task.isUrgent = true;
-      closeAfterWork(task, old);
-      task.work = newWork();
+      close(task, old);
+      task.work = closer.newWork();
     }
-  }
-
-  private OngoingWork newWork() {
-    return new OngoingWork(max(LONGEST_WORK, workTimeout));
   }
 
   private static Duration max(Duration a, Duration b) {
@@ -245,14 +229,16 @@ public final class Preparations {
   }
 
   private void attempt(Task task, Watchdog watchdog) {
+    Object value;
     try {
       LOG.info("{}: preparing", task.request.name);
-      Object value = watchdog.run(task.request.load.orElseThrow());
-      LOG.info("{}: prepared", task.request.name);
-      onPrepared(task, value, watchdog.elapsed());
+      value = watchdog.run(task.request.load.orElseThrow());
     } catch (Throwable e) { // an Error, too, fails only this preparation
       onFailed(task, Throwables.readable(e));
+      return;
     }
+    LOG.info("{}: prepared", task.request.name);
+    onPrepared(task, value, watchdog.elapsed());
   }
 
   private synchronized void onPrepared(Task task, Object value, Duration taken) {
@@ -286,49 +272,14 @@ public final class Preparations {
     }
   }
 
-  /** Closes a value when no work uses it any more. */
-  private void closeAfterWork(Task task, Optional<?> value) {
-    OngoingWork work = task.work;
-    CompletableFuture<Done> ended = work.whenEnded(AwakeClock.nanos());
-    if (!ended.isDone()) {
-      LOG.info(
-          "{}: its prepared value stays open for up to {} s, because an ask has no reply yet, or a blocking task is running",
-          task.request.name,
-          workTimeout.toSeconds());
-      alarms.unless(ended, workTimeout, () -> giveUp(task, work));
-    }
-    if (value.orElse(null) instanceof AutoCloseable resource) {
-      Futures.always(ended, () -> close(task, resource), closeThreads);
-    } else if (ended.isDone()) {
-      onClosed(task);
-    } else { // not on the thread that ends the work, which may hold the lock of that work
-      Futures.always(ended, () -> onClosed(task), closeThreads);
-    }
+  private void close(Task task, Optional<?> value) {
+    closer.close(task.request.name, value, task.work, () -> watchClose(task), () -> onClosed(task));
   }
 
-  private void giveUp(Task task, OngoingWork work) {
-    LOG.warn(
-        "{}: closing its prepared value, although an ask has no reply after {} s, or a blocking task is running; reply to every ask, or raise mesh.proc.ongoing-work-timeout if the work takes longer",
-        task.request.name,
-        workTimeout.toSeconds());
-    work.giveUp();
-  }
-
-  private void close(Task task, AutoCloseable resource) {
+  private Watchdog watchClose(Task task) {
     Watchdog watchdog = watchdog(task, Call.CLOSE);
     task.closing = Optional.of(watchdog);
-    watchdog.limit(Watchdog.SHORT_CALL);
-    try {
-      watchdog.run(() -> {
-        resource.close();
-        return Done.getInstance();
-      });
-    } catch (Throwable e) {
-      LOG.error(
-          "{}: closing its prepared value has failed", task.request.name, Throwables.readable(e));
-    } finally {
-      onClosed(task);
-    }
+    return watchdog;
   }
 
   /** Prepares the rank again, unless the task is released. */
@@ -355,7 +306,7 @@ public final class Preparations {
     private volatile CompletableFuture<Optional<?>> value = new CompletableFuture<>();
     private volatile CompletableFuture<Done> retryWait =
         CompletableFuture.completedFuture(Done.getInstance());
-    private volatile OngoingWork work = newWork();
+    private volatile OngoingWork work = closer.newWork();
     private Optional<Watchdog> loading = Optional.empty();
     private volatile Optional<Watchdog> closing = Optional.empty();
     private boolean isUrgent;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.Done;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.proc.service.MemberSetup.State;
+import io.rankmesh.internal.proc.service.PreparedValue;
 import io.rankmesh.internal.protocol.service.ServiceReport;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostMessage.ServicePlan;
@@ -226,6 +227,23 @@ class HostedServiceTest {
 
     awaitReport(WORDS, report -> report.localShards().isEmpty());
     assertThat(reports.get(INDEX).failed().isBackingOff()).isTrue();
+  }
+
+  @Test
+  void aFailingMemberKeepsItsHostBackingOffAfterAReloadThatHasFailedOnce() {
+    PreparedValue value = services.start(PROC).orElseThrow().prepared().orElseThrow();
+    Waiting.get(value.value());
+    agent.tell(new ServiceEvent.MemberChanged(PROC, new State.Failing("no such column")));
+    failing.add("load 0");
+    value.reload();
+    awaitReport(INDEX, report -> report.failed().error().contains("no space"));
+    failing.clear();
+
+    alarms.pass(Duration.ofHours(1));
+    Waiting.get(value.value());
+
+    assertThat(services.report(/* isStopping= */ _ -> false).get(INDEX).failed().isBackingOff())
+        .isTrue();
   }
 
   private void call(String name) throws IOException {

@@ -209,12 +209,12 @@ class PreparationsTest {
           threads.add(Thread.currentThread());
           gate.join();
         };
-    prepareAll(3 * ApplicationThreads.WIDTH, value).forEach(preparations::release);
+    prepareAll(3 * CallThreads.WIDTH, value).forEach(preparations::release);
 
     gate.complete("");
     get(preparations.whenClosed());
 
-    assertThat(threads).hasSizeLessThanOrEqualTo(ApplicationThreads.WIDTH);
+    assertThat(threads).hasSizeLessThanOrEqualTo(CallThreads.WIDTH);
   }
 
   @Test
@@ -234,7 +234,7 @@ class PreparationsTest {
   @Test
   @DisplayName("HA-43: more hanging closes than there are threads hold up no other close")
   void hangingClosesHoldUpNoOther() {
-    int count = ApplicationThreads.WIDTH + 1;
+    int count = CallThreads.WIDTH + 1;
     List<Task> hanging = prepareAll(count, (AutoCloseable) gate::join);
     Task healthy = start(/* rank= */ count, "healthy", () -> "");
     get(healthy.value());
@@ -245,7 +245,7 @@ class PreparationsTest {
     Waiting.until(
         "the close",
         () -> {
-          alarms.pass(ApplicationThreads.SLOW_CALL);
+          alarms.pass(CallThreads.SLOW_CALL);
           return steps.contains("close healthy");
         });
     gate.complete("");

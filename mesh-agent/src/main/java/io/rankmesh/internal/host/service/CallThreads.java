@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
  * <p>The mesh's elastic pools would not do: they multiply their threads several times a second
  * while calls block even briefly, as thousands of closes do when a large service stops.
  */
-final class ApplicationThreads implements Executor {
+final class CallThreads implements Executor {
   static final int WIDTH = 64;
   static final Duration SLOW_CALL = Duration.ofSeconds(1);
 
@@ -25,7 +25,7 @@ final class ApplicationThreads implements Executor {
   /**
    * @param loader the context class loader for the application's code
    */
-  ApplicationThreads(String name, ClassLoader loader, Alarms alarms) {
+  CallThreads(String name, ClassLoader loader, Alarms alarms) {
     this.pool = RetryingPool.of(name, WIDTH);
     this.loader = loader;
     this.alarms = alarms;
