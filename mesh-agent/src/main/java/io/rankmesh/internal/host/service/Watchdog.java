@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -137,11 +138,24 @@ final class Watchdog {
           call.text,
           elapsed().toSeconds(),
           thread
-              .flatMap(it -> StackTrace.userFrame(it.getStackTrace()))
+              .flatMap(it -> location(it.getStackTrace()))
               .map(frame -> ", at " + frame)
               .orElse(""),
           call.consequence);
       alarms.unless(returned, reminders.next(), this::warn);
     }
+  }
+
+  /**
+   * Falls back to the method that the mesh has called, as for a value that is a pool of the JDK.
+   */
+  private static Optional<String> location(StackTraceElement[] stack) {
+    String mesh = Watchdog.class.getPackageName();
+    return StackTrace.userFrame(stack)
+        .or(() ->
+            Stream.of(stack)
+                .takeWhile(frame -> !frame.getClassName().startsWith(mesh))
+                .reduce((inner, outer) -> outer)
+                .map(StackTrace::format));
   }
 }

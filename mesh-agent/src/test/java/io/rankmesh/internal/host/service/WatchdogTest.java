@@ -83,6 +83,21 @@ class WatchdogTest {
   }
 
   @Test
+  void aCallIntoTheJdkIsNamedByItsMethod() throws Exception {
+    CompletableFuture<String> gate = new CompletableFuture<>();
+    watchdog.limit(SHORT_CALL);
+    FutureTask<String> call = new FutureTask<>(() -> watchdog.run(gate::join));
+    Thread.ofPlatform().daemon().start(call);
+    Waiting.until("the wait", () -> gate.getNumberOfDependents() > 0);
+
+    alarms.pass(SHORT_CALL);
+
+    assertThat(lines(Level.WARN)).singleElement().asString().contains("CompletableFuture.join(");
+    gate.complete("");
+    call.get();
+  }
+
+  @Test
   void aCallThatReturnsInTimeIsNotMentioned() throws Exception {
     watchdog.limit(SHORT_CALL);
     watchdog.run(() -> "");
