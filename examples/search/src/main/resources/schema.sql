@@ -1,3 +1,4 @@
+-- The database's own shards, which Documents calls logs. An index may have any other number.
 CREATE TABLE IF NOT EXISTS shards (shard INT PRIMARY KEY, version BIGINT NOT NULL);
 
 INSERT INTO shards

@@ -8,14 +8,12 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.pattern.StatusReply;
-import com.typesafe.config.Config;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.service.Preparation;
 import io.rankmesh.service.ServiceSpec;
-import io.rankmesh.actor.SpawnContext;
-import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.Point;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,9 +25,6 @@ import java.util.concurrent.Executors;
  * database. It never waits for the database, so searches go on while that is down.
  */
 final class Replica {
-  /** The shards. A new number of them needs a new name for the service, and a new database. */
-  static final Shape SHARDS = Shape.parse("shard=3");
-
   private static final int CORES = Runtime.getRuntime().availableProcessors();
 
   /** Runs the searches of all replicas on this node. */
@@ -69,24 +64,23 @@ final class Replica {
   /**
    * Declares two replicas of each shard. A replica whose node restarts waits for it, and opens its
    * index again. One that moves builds a new index while the old one serves.
-   *
-   * @param settings the section {@code search} of the configuration
    */
-  static ServiceSpec<Command> service(Documents documents, Config settings) {
-    ShardDirectories directories = new ShardDirectories(Path.of(settings.getString("directory")));
+  static ServiceSpec<Command> service(Documents documents, IndexSettings settings) {
+    ShardDirectories directories = new ShardDirectories(settings.directory(), settings.shards());
     Preparation<ShardIndex> load =
         Preparation.of(
             at -> {
-              int shard = at.without("replica").rank();
-              return ShardIndex.load(documents, shard, directories.of(shard));
+              Point shard = at.without("replica");
+              return ShardIndex.load(documents, shard, directories.of(shard.rank()));
             },
             Duration.ofMinutes(1));
-    return ServiceSpec.of("index", SHARDS + ",replica=2", Command.class, load, Replica::create)
+    String shape = "shard=" + settings.shards() + ",replica=2";
+    return ServiceSpec.of(settings.name(), shape, Command.class, load, Replica::create)
         .withReplicas("replica")
         .withMaxOngoingAsks(2 * CORES) // leaves room for refreshes beside the searches
-        .withMemoryPerRank(settings.getBytes("shard-size"))
+        .withMemoryPerRank(settings.shardSize())
         .withLocalShards(directories)
-        .withReturnTimeout(settings.getDuration("return-timeout"));
+        .withReturnTimeout(settings.returnTimeout());
   }
 
   private static Behavior<Command> create(SpawnContext spawn, ShardIndex index) {

@@ -19,11 +19,13 @@ import io.rankmesh.Gathered;
 import io.rankmesh.MeshException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /** The HTTP API: {@code GET /search?q=WORDS} and {@code PUT /documents/ID}. */
 final class Routes extends AllDirectives {
@@ -44,14 +46,21 @@ final class Routes extends AllDirectives {
     }
   }
 
-  private final ActorMesh<Replica.Command> index;
+  private final ActorMesh<Replica.Command> answering;
+  private final List<ActorMesh<Replica.Command>> indexes;
   private final Documents documents;
   private final Executor blocking;
   private final Duration timeout;
 
+  /** Sends searches to {@code answering}, which is one of the {@code indexes}. */
   Routes(
-      ActorMesh<Replica.Command> index, Documents documents, Executor blocking, Duration timeout) {
-    this.index = index;
+      ActorMesh<Replica.Command> answering,
+      Collection<ActorMesh<Replica.Command>> indexes,
+      Documents documents,
+      Executor blocking,
+      Duration timeout) {
+    this.answering = answering;
+    this.indexes = List.copyOf(indexes);
     this.documents = documents;
     this.blocking = blocking;
     this.timeout = timeout;
@@ -93,7 +102,7 @@ final class Routes extends AllDirectives {
    * @return fails with {@link MeshException} if too few shards answer in time
    */
   CompletableFuture<Found> search(String words, boolean partial) {
-    return index
+    return answering
         .askWithStatus(Hits.class, replyTo -> new Replica.Query(words, MAX_HITS, replyTo))
         .withTimeout(timeout)
         .asReplicaRead()
@@ -140,13 +149,26 @@ final class Routes extends AllDirectives {
    */
   CompletableFuture<Stored> store(String id, String text) {
     return write(id, text)
-        .thenCompose(committed ->
-            index
-                .forKey(id)
-                .askWithStatus(Done.class, Replica.Refresh::new)
-                .withTimeout(timeout)
-                .gather())
-        .thenApply(replicas -> new Stored(id, replicas.failures()));
+        .thenCompose(committed -> refreshAll(id))
+        .thenApply(lagging -> new Stored(id, lagging));
+  }
+
+  /** Refreshes every index, because during an update, other nodes may search another one. */
+  private CompletableFuture<List<String>> refreshAll(String id) {
+    CompletableFuture<List<String>> lagging = CompletableFuture.completedFuture(List.of());
+    for (ActorMesh<Replica.Command> index : indexes) {
+      CompletableFuture<Gathered<Done>> replicas =
+          index
+              .forKey(id)
+              .askWithStatus(Done.class, Replica.Refresh::new)
+              .withTimeout(timeout)
+              .gather();
+      lagging =
+          lagging.thenCombine(
+              replicas,
+              (some, more) -> Stream.concat(some.stream(), more.failures().stream()).toList());
+    }
+    return lagging;
   }
 
   private CompletableFuture<Done> write(String id, String text) {

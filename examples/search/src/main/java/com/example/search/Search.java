@@ -20,6 +20,8 @@ import io.rankmesh.ActorMesh;
 import io.rankmesh.Mesh;
 import io.rankmesh.metrics.service.ServiceMetrics;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.Executor;
 
 /** A node of the search service. All nodes are alike: each takes requests, and runs replicas. */
@@ -44,11 +46,16 @@ public final class Search {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     ServiceMetrics.of(system).bindTo(registry);
     Mesh mesh = Mesh.get(system);
-    ActorMesh<Replica.Command> index = mesh.service(Replica.service(documents, settings));
+    Map<String, ActorMesh<Replica.Command>> indexes = new LinkedHashMap<>();
+    for (IndexSettings index : IndexSettings.readAll(settings)) {
+      indexes.put(index.name(), mesh.service(Replica.service(documents, index)));
+    }
+    ActorMesh<Replica.Command> answering = indexes.get(settings.getString("answering-index"));
+    Duration timeout = settings.getDuration("timeout");
 
     Route routes =
         Directives.concat(
-            new Routes(index, documents, blocking, settings.getDuration("timeout")).all(),
+            new Routes(answering, indexes.values(), documents, blocking, timeout).all(),
             Directives.path("metrics", () -> Directives.complete(registry.scrape())));
     Http.get(system)
         .newServerAt(settings.getString("interface"), settings.getInt("port"))
@@ -57,7 +64,7 @@ public final class Search {
         .join()
         .addToCoordinatedShutdown(Duration.ofSeconds(5), system);
 
-    // This comes last, so that /ready already covers the service and the server.
+    // This comes last, so that /ready already covers the services and the server.
     AkkaManagement.get(system).start().toCompletableFuture().join();
     ClusterBootstrap.get(system).start();
     endQuietly(system);

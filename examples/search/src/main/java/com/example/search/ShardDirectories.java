@@ -10,8 +10,8 @@ import org.apache.lucene.index.SegmentInfos;
 import org.apache.lucene.store.FSDirectory;
 import org.apache.lucene.util.IOUtils;
 
-/** The indexes on this node's disk, with one directory for each shard. */
-record ShardDirectories(Path root) implements LocalShards {
+/** The shards of one index on this node's disk, with a directory for each. */
+record ShardDirectories(Path root, int count) implements LocalShards {
 
   Path of(int shard) {
     return root.resolve("shard-" + shard);
@@ -21,7 +21,7 @@ record ShardDirectories(Path root) implements LocalShards {
   @Override
   public Set<Integer> list() throws IOException {
     Set<Integer> shards = new HashSet<>();
-    for (int shard = 0; shard < Replica.SHARDS.size(); shard++) {
+    for (int shard = 0; shard < count; shard++) {
       if (Files.isDirectory(of(shard))
           && SegmentInfos.getLastCommitGeneration(FSDirectory.listAll(of(shard))) > 0) {
         shards.add(shard);

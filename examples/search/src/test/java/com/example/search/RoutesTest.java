@@ -14,17 +14,16 @@ import com.example.search.Replica.Command;
 import com.example.search.Replica.Hit;
 import com.example.search.Replica.Hits;
 import com.example.search.Replica.Query;
+import com.example.search.Replica.Refresh;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import com.zaxxer.hikari.HikariDataSource;
 import io.rankmesh.testkit.TestActorMesh;
+import io.rankmesh.topology.Shape;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -53,20 +52,31 @@ class RoutesTest {
   }
 
   private Routes routes(TestActorMesh<Command> index) {
-    return new Routes(index.handle(), documents, Runnable::run, Duration.ofMinutes(1));
+    return routes(index, List.of(index));
+  }
+
+  private Routes routes(TestActorMesh<Command> answering, List<TestActorMesh<Command>> indexes) {
+    return new Routes(
+        answering.handle(),
+        indexes.stream().map(TestActorMesh::handle).toList(),
+        documents,
+        Runnable::run,
+        Duration.ofMinutes(1));
   }
 
   /** Starts the real replicas, each with a directory of its own. */
-  private TestActorMesh<Command> replicas() {
-    return TestActorMesh.of(kit, rank -> Replica.service(documents, settingsOf(rank)));
+  private TestActorMesh<Command> replicas(int shards) {
+    return TestActorMesh.of(kit, rank -> Replica.service(documents, settingsOf(shards, rank)));
   }
 
-  private Config settingsOf(int rank) {
-    return ConfigFactory.parseMap(
-        Map.of(
-            "directory", disks.resolve("rank-" + rank).toString(),
-            "shard-size", "1 MiB",
-            "return-timeout", "1m"));
+  private IndexSettings settingsOf(int shards, int rank) {
+    String name = "index" + shards;
+    return new IndexSettings(
+        name,
+        shards,
+        disks.resolve(name + "-rank-" + rank),
+        /* shardSize= */ 1 << 20,
+        /* returnTimeout= */ Duration.ofMinutes(1));
   }
 
   private static void answer(TestActorMesh<Command> index, int rank, Hit hit) {
@@ -135,15 +145,43 @@ class RoutesTest {
     TestActorMesh<Command> index = probes();
 
     var write = send(index, HttpRequest.PUT("/documents/note").withEntity("a ripe pear"));
-    crash(index, Replica.SHARDS.rankOfKey("note"));
+    crash(index, Shape.parse("shard=3").rankOfKey("note"));
 
     assertEquals(StatusCodes.ACCEPTED, write.join().status());
     assertEquals(1, body(write.join()).get("lagging").size());
   }
 
   @Test
+  void aWriteWaitsForAnIndexThatOnlyOtherNodesSearch() {
+    TestActorMesh<Command> answering = probes();
+    TestActorMesh<Command> other = probes();
+    int shard = Shape.parse("shard=3").rankOfKey("note");
+
+    var write = routes(answering, List.of(answering, other)).store("note", "a ripe pear");
+    answering.probe(shard).expectMessageClass(Refresh.class).replyTo().tell(StatusReply.ack());
+    other.probe(shard).expectMessageClass(Refresh.class).replyTo().tell(StatusReply.error("full"));
+
+    assertEquals(StatusCodes.ACCEPTED, write.join().status());
+    assertTrue(write.join().lagging().getFirst().contains("full"));
+  }
+
+  @Test
+  void nodesThatSearchDifferentIndexesSeeEachOthersWrites() throws Exception {
+    documents.put("earlier", "pear");
+    var indexes = List.of(replicas(/* shards= */ 3), replicas(/* shards= */ 4));
+    Routes oldNode = routes(indexes.getFirst(), indexes);
+    Routes newNode = routes(indexes.getLast(), indexes);
+
+    oldNode.store("a", "pear").join();
+    assertEquals(2, newNode.search("pear", /* partial= */ false).join().total());
+
+    newNode.store("b", "pear").join();
+    assertEquals(3, oldNode.search("pear", /* partial= */ false).join().total());
+  }
+
+  @Test
   void theNextSearchSeesAWrite() {
-    Routes routes = routes(replicas());
+    Routes routes = routes(replicas(/* shards= */ 3));
 
     routes.store("note", "a ripe pear").join();
     assertEquals(1, routes.search("Pear ripe", /* partial= */ false).join().total());
@@ -154,7 +192,7 @@ class RoutesTest {
 
   @Test
   void oneReplicaOfEachShardIsEnough() {
-    TestActorMesh<Command> index = replicas();
+    TestActorMesh<Command> index = replicas(/* shards= */ 3);
     Routes routes = routes(index);
     List.of("a", "b", "c", "d", "e").forEach(id -> routes.store(id, "pear").join());
 

@@ -3,6 +3,7 @@ package com.example.search;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.rankmesh.topology.Shape;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,9 @@ class ShardIndexTest {
   }
 
   private int loadAndCount(Documents source, String word) throws IOException, SQLException {
-    try (ShardIndex index = ShardIndex.load(source, Replica.SHARDS.rankOfKey(ID), directory)) {
+    Shape shards = Shape.parse("shard=3");
+    try (ShardIndex index =
+        ShardIndex.load(source, shards.point(shards.rankOfKey(ID)), directory)) {
       return index.search(word, 1).total();
     }
   }
