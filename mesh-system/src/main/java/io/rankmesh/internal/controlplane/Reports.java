@@ -145,28 +145,35 @@ public final class Reports {
             join.lifecycle());
     Instant now = setup.now();
     JoinReply reply =
-        join.hasHost() ? worlds.joinFromHost(request, now) : worlds.join(request, now);
+        join.hasHost()
+            ? worlds.joinFromHost(List.of(request), now).getFirst()
+            : worlds.join(request, now);
     return () -> join.replyTo().tell(reply);
   }
 
   /** Joins each proc as if it had sent its own request, and replies to the host. */
   public Runnable onJoinLocal(SystemMessage.JoinLocal join) {
-    List<Integer> joined = new ArrayList<>();
-    SortedMap<Integer, Refusal> refused = new TreeMap<>();
+    List<JoinRequest> requests = new ArrayList<>();
     for (ProcIncarnation proc : join.procs().stream().toList()) {
-      JoinRequest request =
+      requests.add(
           new JoinRequest(
               proc.id(),
               new Incarnation(proc.incarnation(), join.nodeUid()),
               join.node(),
               join.pid(),
-              join.agent(proc, joined.size() + refused.size()),
+              join.agent(proc, requests.size()),
               join.labels(),
-              ProcLifecycle.MANAGED_BY_SYSTEM);
-      if (worlds.joinFromHost(request, setup.now()) instanceof JoinReply.Refused no) {
-        refused.put(proc.id().rank().value(), no.refusal());
+              ProcLifecycle.MANAGED_BY_SYSTEM));
+    }
+    List<JoinReply> replies = worlds.joinFromHost(requests, setup.now());
+    List<Integer> joined = new ArrayList<>();
+    SortedMap<Integer, Refusal> refused = new TreeMap<>();
+    for (int i = 0; i < requests.size(); i++) {
+      int rank = requests.get(i).proc().rank().value();
+      if (replies.get(i) instanceof JoinReply.Refused no) {
+        refused.put(rank, no.refusal());
       } else {
-        joined.add(proc.id().rank().value());
+        joined.add(rank);
       }
     }
     JoinLocalReply reply =

@@ -19,7 +19,11 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcIncarnation;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Registers procs that join: their address, their supervision, and their rank in the world. Refuses
@@ -28,20 +32,42 @@ import java.util.Optional;
 public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions evictions) {
   private static final String STOP_IT = "stop this proc";
 
+  JoinReply join(JoinRequest request, Instant now) {
+    Set<WorldState> changed = new LinkedHashSet<>();
+    JoinReply reply = register(request, changed, now);
+    changed.forEach(world -> evictions.review(world, now));
+    return reply;
+  }
+
   /**
-   * Handles the join of a proc that a host has started. Refuses the proc if its world does not
-   * exist, because this mesh has hosts start procs only for existing worlds.
+   * Handles the joins of procs that a host has started, and returns the reply to each. Reviews
+   * their world only once, because that may look at all of its ranks.
    */
-  JoinReply joinFromHost(JoinRequest request, Instant now) {
+  List<JoinReply> joinFromHost(List<JoinRequest> requests, Instant now) {
+    Set<WorldState> changed = new LinkedHashSet<>();
+    List<JoinReply> replies = new ArrayList<>();
+    requests.forEach(request -> replies.add(registerFromHost(request, changed, now)));
+    changed.forEach(world -> evictions.review(world, now));
+    return replies;
+  }
+
+  /**
+   * Refuses the proc if its world does not exist, because this mesh has hosts start procs only for
+   * existing worlds.
+   */
+  private JoinReply registerFromHost(JoinRequest request, Set<WorldState> changed, Instant now) {
     ProcId proc = request.proc();
     if (state.world(proc.world()).flatMap(WorldState::request).isPresent()) {
-      return join(request, now);
+      return register(request, changed, now);
     }
     Refusal unknown = new Refusal("proc " + proc, "its world does not exist in this mesh", STOP_IT);
     return new JoinReply.Refused(refusal(request).orElse(unknown), state.epoch());
   }
 
-  JoinReply join(JoinRequest request, Instant now) {
+  /**
+   * @param changed receives the proc's world, if its status must be reviewed
+   */
+  private JoinReply register(JoinRequest request, Set<WorldState> changed, Instant now) {
     Optional<Refusal> refusal = refusal(request);
     if (refusal.isPresent()) {
       return new JoinReply.Refused(refusal.get(), state.epoch());
@@ -50,7 +76,9 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
       shutdowns.stopProc(request);
     } else if (request.lifecycle() == ProcLifecycle.MANAGED_BY_SYSTEM) {
       WorldState world = state.worldOrAwaiting(request.proc().world());
-      joinWorld(request.in(world), world, now);
+      if (joinWorld(request.in(world), world, now)) {
+        changed.add(world);
+      }
     } else {
       routing.bind(request);
       if (request.lifecycle() == ProcLifecycle.MANAGING_SYSTEM && !isRepeated(request)) {
@@ -60,10 +88,11 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
     return new JoinReply.Joined(request.proc(), state.epoch());
   }
 
-  private void joinWorld(JoinRequest request, WorldState world, Instant now) {
+  /** Returns whether the proc has begun to count as running. */
+  private boolean joinWorld(JoinRequest request, WorldState world, Instant now) {
     routing.bind(request);
     if (isRepeated(request)) {
-      return;
+      return false;
     }
     state.ledger().start(request, health(request));
     ProcId proc = request.proc();
@@ -76,7 +105,7 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
       world.ranks().adopt(request);
     } else if (slot.get().state() instanceof Stopping) {
       world.ranks().transition(slot.get(), new Stopping(Optional.of(request)));
-      return; // a stopping proc does not count as running, even if it joins
+      return false; // a stopping proc does not count as running, even if it joins
     } else {
       world.ranks().transition(slot.get(), new Running(request));
     }
@@ -84,7 +113,7 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
     if (health(request) instanceof ProcHealth.Unreachable silent) {
       world.failures().unreachable(world.slot(proc).orElseThrow().failure(silent, now));
     }
-    evictions.review(world, now);
+    return true;
   }
 
   private ProcHealth health(JoinRequest request) {

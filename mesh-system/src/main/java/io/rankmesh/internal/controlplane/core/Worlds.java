@@ -240,9 +240,11 @@ public final class Worlds {
     return joining.join(request, now);
   }
 
-  /** Handles a proc that a host has started, possibly for another mesh. */
-  public JoinReply joinFromHost(JoinRequest request, Instant now) {
-    return joining.joinFromHost(request, now);
+  /**
+   * Handles procs that a host has started, possibly for another mesh. Returns the reply to each.
+   */
+  public List<JoinReply> joinFromHost(List<JoinRequest> requests, Instant now) {
+    return joining.joinFromHost(requests, now);
   }
 
   /**

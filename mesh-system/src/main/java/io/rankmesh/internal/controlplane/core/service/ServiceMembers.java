@@ -4,6 +4,7 @@ import io.rankmesh.admin.WorldCause;
 import io.rankmesh.internal.controlplane.core.state.HostPool;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState;
+import io.rankmesh.internal.controlplane.core.state.RankTable;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
@@ -23,7 +24,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** What the hosts have reported about the members of one service. */
@@ -173,24 +173,13 @@ public record ServiceMembers(HostPool pool, WorldState world) {
         && slot.host().filter(host -> pool.isUnreachable(host.clusterNode())).isEmpty();
   }
 
-  /** Returns the number of ranks that have no place. */
-  public int countUnplaced() {
-    return (int) IntStream.range(0, world.shape().size()).filter(this::isUnplaced).count();
-  }
-
   /** Returns whether all replicas of some shard have no place. */
   public boolean lacksShard() {
     ServiceLayout layout = world.layout();
-    return IntStream.range(0, layout.shards().size())
-        .anyMatch(shard -> layout.ranksOf(shard).allMatch(this::isUnplaced));
-  }
-
-  private boolean isUnplaced(int rank) {
-    return world
-        .ranks()
-        .get(rank)
-        .filter(slot -> slot.hasProcess() || slot.hostRank().isPresent())
-        .isEmpty();
+    RankTable ranks = world.ranks();
+    return ranks
+        .withoutPlace()
+        .anyMatch(rank -> layout.otherReplicas(rank).noneMatch(ranks::hasPlace));
   }
 
   /** Returns whether a rank has lost its proc, and no plan has dealt with that yet. */

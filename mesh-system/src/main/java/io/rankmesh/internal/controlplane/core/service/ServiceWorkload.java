@@ -107,7 +107,7 @@ public final class ServiceWorkload implements Workload {
 
   @Override
   public int countUnplaced() {
-    return members.countUnplaced();
+    return world.ranks().countWithoutPlace();
   }
 
   @Override

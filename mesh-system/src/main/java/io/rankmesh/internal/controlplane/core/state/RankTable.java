@@ -38,6 +38,7 @@ public final class RankTable {
   private final WorldState world;
   private final NavigableMap<Integer, ProcSlot> slots = new TreeMap<>();
   private final RankRuns present = new RankRuns();
+  private final RankRuns withPlace = new RankRuns();
   private final RankIndex<Class<?>> byState = new RankIndex<>();
   private final RankIndex<Integer> byHostRank = new RankIndex<>();
   private final RankIndex<Assignment> byAssignment = new RankIndex<>();
@@ -83,8 +84,12 @@ public final class RankTable {
 
   /** Returns the ranks that were never placed on a host and have not joined, lazily. */
   public IntStream unplaced() {
+    return absentFrom(present);
+  }
+
+  private IntStream absentFrom(RankRuns some) {
     return IntStream.iterate(
-        present.nextAbsent(0), rank -> rank < size(), rank -> present.nextAbsent(rank + 1));
+        some.nextAbsent(0), rank -> rank < size(), rank -> some.nextAbsent(rank + 1));
   }
 
   public boolean isUnplaced(int rank) {
@@ -93,6 +98,24 @@ public final class RankTable {
 
   public int countUnplaced() {
     return size() - slots.size();
+  }
+
+  /**
+   * Returns the ranks that have neither a host nor a process, lazily. Unlike {@link #unplaced},
+   * they include those that were {@linkplain #unassign taken off their hosts}.
+   */
+  public IntStream withoutPlace() {
+    return absentFrom(withPlace);
+  }
+
+  public boolean hasPlace(int rank) {
+    return withPlace.contains(rank);
+  }
+
+  public int countWithoutPlace() {
+    // A proc that has joined before the creation of its world may be outside the shape.
+    long outside = from(size()).filter(slot -> hasPlace(slot.rank())).count();
+    return size() - withPlace.size() + (int) outside;
   }
 
   /** Returns the number of ranks; unlimited before the world is created, when any rank may join. */
@@ -218,6 +241,11 @@ public final class RankTable {
     present.add(slot.rank());
     int rank = slot.rank();
     Optional<ProcSlot> before = Optional.ofNullable(slots.put(rank, slot));
+    if (slot.hasProcess() || slot.hostRank().isPresent()) {
+      withPlace.add(rank);
+    } else {
+      withPlace.remove(rank);
+    }
     byState.update(
         rank, before.map(old -> old.state().getClass()), Optional.of(slot.state().getClass()));
     Optional<Assignment> stored = before.map(old -> old.toAssignment(world.procsPerHost()));
