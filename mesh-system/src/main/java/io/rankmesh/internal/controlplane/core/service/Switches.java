@@ -15,7 +15,6 @@ import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.RankGoal.Cause;
 import io.rankmesh.internal.protocol.WorldUpdate;
-import io.rankmesh.internal.protocol.service.ServiceReport;
 import io.rankmesh.service.WaitReason;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcIncarnation;
@@ -41,16 +40,11 @@ import java.util.stream.Stream;
  * their node.
  *
  * <p>An urgent move switches as soon as it is prepared. The others wait until membership is stable,
- * and switch a few at a time. Each stop waits for another replica if it would stop the last one of
+ * and switch at a {@link Pace}. Each stop waits for another replica if it would stop the last one of
  * a shard, and for {@link Confirmations}. A stop that waits is listed among the problems of its
  * world, with the reason that has held it back.
  */
 final class Switches {
-  /** How many ranks may switch at a time: two or, as in Cluster Sharding, a tenth of all. */
-  private static final int MIN_SWITCHES = 2;
-
-  private static final int RANKS_PER_SWITCH = 10;
-
   private static final String PREEMPTION =
       "stops, because a shard with fewer replicas needs its room; add a node to get it back";
 
@@ -72,15 +66,6 @@ final class Switches {
     }
   }
 
-  /**
-   * What limits the moves that are not urgent, in one round of planning.
-   *
-   * @param admitted the new hosts of the ranks that are switching, or are about to
-   * @param membership present while a node is arriving or leaving. A leaving node may be running
-   *     the control plane, which could then stop a rank and be gone before it has started it again.
-   */
-  private record Pace(Map<ProcId, HostNode> admitted, int limit, Optional<Delay> membership) {}
-
   Switches(MeshState state, Launcher launcher, Confirmations confirmations) {
     this.state = state;
     this.launcher = launcher;
@@ -98,15 +83,12 @@ final class Switches {
   /** Stops the members that are due and confirmed, and notes why the other ones wait. */
   void begin(Map<WorldState, Plan> plans, boolean isJoining, Instant now) {
     switching.keySet().removeIf(this::hasSwitched);
-    int ranks = plans.keySet().stream().mapToInt(world -> world.shape().size()).sum();
     int before = switching.size();
-    Pace pace =
-        new Pace(
-            new HashMap<>(switching),
-            Math.max(MIN_SWITCHES, ranks / RANKS_PER_SWITCH),
-            leaveDelay()
-                .or(() -> Optional.of(new Delay(WaitReason.NODE_JOINED)).filter(any -> isJoining)));
-    plans.forEach((world, plan) -> begin(world, plan, pace, now));
+    Pace pace = new Pace(plans.keySet(), switching);
+    Optional<Delay> membership =
+        leaveDelay()
+            .or(() -> Optional.of(new Delay(WaitReason.NODE_JOINED)).filter(any -> isJoining));
+    plans.forEach((world, plan) -> begin(world, plan, membership, pace, now));
     if (switching.size() > before) {
       state.emit(
           new Effect.StartDeadline(
@@ -121,7 +103,11 @@ final class Switches {
         .map(node -> new Delay(WaitReason.NODE_LEAVING, Optional.of(node.address())));
   }
 
-  private void begin(WorldState world, Plan plan, Pace pace, Instant now) {
+  /**
+   * @param membership present while a node is arriving or leaving. A leaving node may be running
+   *     the control plane, which could then stop a rank and be gone before it has started it again.
+   */
+  private void begin(WorldState world, Plan plan, Optional<Delay> membership, Pace pace, Instant now) {
     Map<Integer, Delay> delays = obstacles(world, plan);
     Set<Integer> due = new HashSet<>();
     List<ProcSlot> confirmed = new ArrayList<>();
@@ -130,11 +116,11 @@ final class Switches {
       boolean isPaced = world.goal().isMoving(slot.rank()) && !plan.urgent().contains(slot.rank());
       Optional<Delay> delay =
           stopDelay(world, slot, due)
-              .or(() -> isPaced ? paceDelay(world, next, pace) : Optional.empty());
+              .or(() -> isPaced ? membership.or(() -> paceDelay(world, next, pace)) : Optional.empty());
       if (delay.isEmpty()) {
         due.add(slot.rank());
         if (isPaced) {
-          pace.admitted.put(slot.proc(), next);
+          pace.admit(slot.proc(), next);
         }
         delay = confirmationDelay(world, slot, next, due, now);
       }
@@ -204,26 +190,11 @@ final class Switches {
         .map(host -> new Delay(WaitReason.HOST_UNREACHABLE, host));
   }
 
-  /**
-   * Returns why a move that is not urgent should wait. A host gets one rank at a time until it has
-   * shown that its members start.
-   */
   private static Optional<Delay> paceDelay(WorldState world, HostNode next, Pace pace) {
-    ServiceReport report = ServiceMembers.of(world).on(next).orElseThrow();
-    boolean isOnTrial =
-        report.serving().isEmpty()
-            ? pace.admitted.containsValue(next)
-                || world.hosts().processesOn(next).stream()
-                    .anyMatch(ServiceMembers.of(world)::isLoading)
-            : report.serving().size() == 1 && report.isSettling();
-    if (pace.membership.isPresent()) {
-      return pace.membership;
-    } else if (isOnTrial) {
+    if (pace.awaitsTrial(world.id(), next)) {
       return Optional.of(new Delay(WaitReason.HOST_ON_TRIAL, next));
     }
-    return pace.admitted.size() < pace.limit
-        ? Optional.empty()
-        : Optional.of(new Delay(WaitReason.OTHER_SWITCHES));
+    return pace.isAtLimit() ? Optional.of(new Delay(WaitReason.OTHER_SWITCHES)) : Optional.empty();
   }
 
   /**

@@ -79,6 +79,8 @@ public final class ServiceHosts {
   BiPredicate<String, Integer> isStillLoading = (node, rank) -> false;
   BiPredicate<String, Integer> failsToLoad = (node, rank) -> false;
   BiPredicate<String, Integer> memberHangs = (node, rank) -> false;
+  BiPredicate<String, WorldId> loadsForEver = (node, service) -> false;
+  BiPredicate<String, WorldId> isBroken = (node, service) -> false;
   Set<ProcId> membersThatIgnoreStops = Set.of();
   Function<String, Optional<String>> zone = node -> Optional.empty();
   ToLongFunction<String> capacityBytes = node -> 0;
@@ -365,7 +367,8 @@ public final class ServiceHosts {
       ProcId proc = id.proc(rank);
       boolean isHere = node.equals(running.get(proc));
       boolean isWanted = isHere || ranksPreparingOn(node, id).contains(rank);
-      boolean hasLoaded = isWanted && !isStillLoading.test(node, rank);
+      boolean hasLoaded =
+          isWanted && !isStillLoading.test(node, rank) && !loadsForEver.test(node, id);
       if (isWanted && !hasLoaded && isLoadQueued.test(node, rank)) {
         queued.add(rank);
       } else if (isWanted) {
@@ -376,7 +379,7 @@ public final class ServiceHosts {
       }
       if (node.equals(blocked.get(proc))) {
         (memberHangs.test(node, rank) ? hung : handlers).put(rank, "handling Query");
-      } else if (hasLoaded && failsToLoad.test(node, rank)) {
+      } else if (hasLoaded && (failsToLoad.test(node, rank) || isBroken.test(node, id))) {
         failures.add(proc);
         if (isHere) {
           failing.add(rank);
