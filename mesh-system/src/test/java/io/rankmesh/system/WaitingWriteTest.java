@@ -201,6 +201,43 @@ class WaitingWriteTest {
   }
 
   @Test
+  @DisplayName("SA-18: a subscription that is repeated during a write misses no change")
+  void aRepeatedSubscriptionGetsOneState() {
+    plane.snapshot();
+    CompletableFuture<Void> saved = plane.store.holdWrites();
+    TestProbe<Object> subscriber = KIT.createTestProbe();
+    plane.system.tell(
+        TestPlane.upsert(TRAIN, ranks(1), Labels.none()).apply(KIT.system().ignoreRef()));
+
+    subscribe(EVAL, Optional.empty(), subscriber);
+    requestCreationOfEval();
+    subscribe(EVAL, Optional.empty(), subscriber);
+    plane.expectNoMessage(subscriber);
+    saved.complete(null);
+
+    WorldUpdate.Version first = subscriber.expectMessageClass(WorldUpdate.State.class).version();
+    subscriber.expectMessage(new WorldUpdate.Bookmark(first, /* request= */ 0));
+    WorldUpdate.Next created = subscriber.expectMessageClass(WorldUpdate.Next.class);
+    assertThat(created.previous()).isEqualTo(first);
+    subscriber.expectMessage(new WorldUpdate.Bookmark(created.version(), /* request= */ 0));
+  }
+
+  @Test
+  @DisplayName("SA-19: a subscription that waits for a write is served when that is overdue")
+  void aRepeatedSubscriptionPassesAnOverdueWrite() {
+    plane.createWorld(TRAIN, ranks(1));
+    plane.store.holdWrites();
+    TestProbe<Object> subscriber = KIT.createTestProbe();
+    requestCreationOfEval();
+    subscribe(TRAIN, Optional.empty(), subscriber);
+    plane.timePasses(OVERDUE);
+
+    subscribe(TRAIN, Optional.empty(), subscriber);
+
+    subscriber.expectMessageClass(WorldUpdate.State.class);
+  }
+
+  @Test
   @DisplayName("SA-27: a backup follows a write, so a replaced control plane gives none")
   void aBackupWaitsForAWrite() {
     plane.createWorld(TRAIN, ranks(1));

@@ -225,11 +225,17 @@ public final class Requests {
       replies.confirmIfInTransit(request.subscriber());
       return () -> subscriptions.confirm(request);
     }
+    // A snapshot of a large world may take longer than the interval between repeated requests.
+    // While a write is overdue, a reply doesn't wait for the earlier one, so it needs its own.
+    if (subscriptions.isStarting(request) && !commits.isOverdue()) {
+      return () -> subscriptions.confirm(request);
+    }
     if (isAhead(request)) {
       worlds.confirmLeadership();
     }
     SystemSnapshot snapshot = snapshot(request.filter().withAllProcs(), true);
     var current = new WorldUpdate.State(worlds.version(), snapshot, isAhead(request));
+    subscriptions.willAdd(request);
     return () -> subscriptions.add(request, current);
   }
 

@@ -48,6 +48,9 @@ public final class Subscriptions {
   private final Set<ActorRef<Notification>> recorders = new LinkedHashSet<>();
   private final SilentCreators creators;
 
+  /** The filters of the subscribers whose first states wait for a write. */
+  private final Map<ActorRef<Notification>, SnapshotFilter> starting = new HashMap<>();
+
   /**
    * The filter and the progress of one subscriber.
    *
@@ -72,8 +75,19 @@ public final class Subscriptions {
     return known != null && known.filter().equals(request.filter());
   }
 
+  /** Notes a request for which {@link #add} will be called. */
+  void willAdd(Subscribe request) {
+    starting.put(request.subscriber(), request.filter());
+  }
+
+  /** Returns whether a request repeats one that is waiting to be added. */
+  boolean isStarting(Subscribe request) {
+    return request.filter().equals(starting.get(request.subscriber()));
+  }
+
   /** Starts a subscription with the current state, unless an earlier request has started it. */
   void add(Subscribe request, WorldUpdate.State current) {
+    starting.remove(request.subscriber(), request.filter());
     if (!contains(request)) {
       subscriptions.put(
           request.subscriber(), new Subscription(request.filter(), current.version()));
