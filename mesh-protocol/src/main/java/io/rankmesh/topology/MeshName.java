@@ -45,7 +45,7 @@ public sealed interface MeshName extends Comparable<MeshName>
 
   @Override
   default int compareTo(MeshName other) {
-    return NameOrder.ORDER.compare(this, other);
+    return NameOrder.compare(this, other);
   }
 
   /**
