@@ -40,6 +40,9 @@ final class Confirmations {
   private Map<Step, Request> ofThisRound = new HashMap<>();
   private long nextNumber = 1;
 
+  /** The {@link #maxAge} of the requests of the last round. */
+  private Duration lifetime = Duration.ZERO;
+
   /** Something that can't be undone. */
   sealed interface Step {
     record Stop(ProcIncarnation member) implements Step {}
@@ -71,7 +74,7 @@ final class Confirmations {
 
   /** A step of the wall clock, in either direction, only causes another request. */
   private boolean isFresh(Request request, Instant now) {
-    return Duration.between(request.at, now).abs().compareTo(maxAge()) < 0;
+    return Duration.between(request.at, now).abs().compareTo(lifetime) < 0;
   }
 
   private Request ask(Set<HostNode> hosts, Instant now) {
@@ -81,10 +84,11 @@ final class Confirmations {
 
   /** Ends a round of planning. If it has made requests, the plans that follow wait for a write. */
   void endRound() {
+    lifetime = maxAge();
     if (numbers.containsValue(nextNumber)) {
       nextNumber++;
       state.changed(WorldId.SYSTEM);
-      state.emit(new Effect.StartDeadline(new Deadline.Confirmations(WorldId.SYSTEM), maxAge()));
+      state.emit(new Effect.StartDeadline(new Deadline.Confirmations(WorldId.SYSTEM), lifetime));
     }
     ofLastRound = ofThisRound;
     ofThisRound = new HashMap<>();

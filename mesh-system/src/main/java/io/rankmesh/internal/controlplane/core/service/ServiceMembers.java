@@ -72,7 +72,10 @@ public record ServiceMembers(HostPool pool, WorldState world) {
   }
 
   public boolean isLoading(ProcSlot slot) {
-    return runs(slot, any -> true) && !isServing(slot) && !isFailing(slot);
+    return runs(
+        slot,
+        report ->
+            !report.serving().contains(slot.rank()) && !report.failing().contains(slot.rank()));
   }
 
   private boolean isQueued(ProcSlot slot) {
@@ -192,8 +195,7 @@ public record ServiceMembers(HostPool pool, WorldState world) {
   }
 
   public boolean hasFailures() {
-    return hosts()
-        .flatMap(host -> on(host).stream())
+    return declarations().values().stream()
         .flatMap(
             report -> Stream.of(report.failing(), report.hung().keySet(), report.stuck().keySet()))
         .flatMap(Set::stream)

@@ -155,6 +155,9 @@ public final class Services {
   }
 
   private void record(HostNode host, WorldId service, ServiceReport report) {
+    if (report.equals(state.hosts().declarations().getOrDefault(service, Map.of()).get(host))) {
+      return; // each announcement repeats the reports of all services
+    }
     Optional<WorldState> world = state.converging(service).filter(ServiceWorkload::isService);
     List<ProcSlot> slots = world.map(it -> it.hosts().processesOn(host)).orElse(List.of());
     Function<ProcSlot, List<?>> shown =
@@ -163,12 +166,11 @@ public final class Services {
                 ServiceMembers.of(world.get()).isLoading(slot),
                 ServiceMembers.of(world.get()).failure(slot));
     Map<ProcSlot, List<?>> before = slots.stream().collect(Collectors.toMap(slot -> slot, shown));
-    if (!state.hosts().declare(host, service, report).equals(Optional.of(report))) {
-      world.ifPresentOrElse(state::wake, moves::reconsider); // a stopped service may free room
-      slots.stream()
-          .filter(slot -> !shown.apply(slot).equals(before.get(slot)))
-          .forEach(slot -> world.get().unpublished().rank(slot.rank()));
-    }
+    state.hosts().declare(host, service, report);
+    world.ifPresentOrElse(state::wake, moves::reconsider); // a stopped service may free room
+    slots.stream()
+        .filter(slot -> !shown.apply(slot).equals(before.get(slot)))
+        .forEach(slot -> world.get().unpublished().rank(slot.rank()));
   }
 
   /** Forgets a node that was removed from the cluster. */
@@ -188,16 +190,11 @@ public final class Services {
 
   /** Creates the worlds of the declared services that have none. */
   public void createMissing(Instant now) {
-    state
-        .hosts()
-        .declarations()
-        .forEach((service, hosts) -> {
-          if (!exists(service)
-              && !state.isStopping(service)
-              && state.unconfirmedHosts(service).isEmpty()) {
-            create(service, hosts, now);
-          }
-        });
+    for (WorldId service : state.hosts().declaredWithoutWorld(this::exists)) {
+      if (!state.isStopping(service) && state.unconfirmedHosts(service).isEmpty()) {
+        create(service, requireNonNull(state.hosts().declarations().get(service)), now);
+      }
+    }
   }
 
   /**

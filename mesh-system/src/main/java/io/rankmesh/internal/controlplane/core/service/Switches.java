@@ -40,8 +40,8 @@ import java.util.stream.Stream;
  * their node.
  *
  * <p>An urgent move switches as soon as it is prepared. The others wait until membership is stable,
- * and switch at a {@link Pace}. Each stop waits for another replica if it would stop the last one of
- * a shard, and for {@link Confirmations}. A stop that waits is listed among the problems of its
+ * and switch at a {@link Pace}. Each stop waits for another replica if it would stop the last one
+ * of a shard, and for {@link Confirmations}. A stop that waits is listed among the problems of its
  * world, with the reason that has held it back.
  */
 final class Switches {
@@ -107,7 +107,8 @@ final class Switches {
    * @param membership present while a node is arriving or leaving. A leaving node may be running
    *     the control plane, which could then stop a rank and be gone before it has started it again.
    */
-  private void begin(WorldState world, Plan plan, Optional<Delay> membership, Pace pace, Instant now) {
+  private void begin(
+      WorldState world, Plan plan, Optional<Delay> membership, Pace pace, Instant now) {
     Map<Integer, Delay> delays = obstacles(world, plan);
     Set<Integer> due = new HashSet<>();
     List<ProcSlot> confirmed = new ArrayList<>();
@@ -116,7 +117,8 @@ final class Switches {
       boolean isPaced = world.goal().isMoving(slot.rank()) && !plan.urgent().contains(slot.rank());
       Optional<Delay> delay =
           stopDelay(world, slot, due)
-              .or(() -> isPaced ? membership.or(() -> paceDelay(world, next, pace)) : Optional.empty());
+              .or(() ->
+                  isPaced ? membership.or(() -> paceDelay(world, next, pace)) : Optional.empty());
       if (delay.isEmpty()) {
         due.add(slot.rank());
         if (isPaced) {

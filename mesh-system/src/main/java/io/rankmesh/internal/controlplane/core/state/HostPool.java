@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -44,6 +45,9 @@ public final class HostPool {
   private final Set<ClusterNode> leaving = new LinkedHashSet<>();
   private final Map<WorldId, Map<HostNode, ServiceReport>> declarations = new TreeMap<>();
   private final NavigableSet<Entry> spare = new TreeSet<>(BY_LOAD);
+
+  /** Includes each declared service that has no world, so that no input has to visit all. */
+  private final Set<WorldId> mayLackWorld = new TreeSet<>();
 
   /** How many of the spare hosts each world uses. */
   private final Map<WorldId, Integer> usedSpares = new HashMap<>();
@@ -123,10 +127,22 @@ public final class HostPool {
     return resources.getOrDefault(host, HostResources.NONE);
   }
 
-  /** Records the state of a service on a registered host, and returns the previous one. */
-  public Optional<ServiceReport> declare(HostNode host, WorldId service, ServiceReport report) {
-    return Optional.ofNullable(
-        declarations.computeIfAbsent(service, first -> new LinkedHashMap<>()).put(host, report));
+  /** Records the state of a service on a registered host. */
+  public void declare(HostNode host, WorldId service, ServiceReport report) {
+    declarations.computeIfAbsent(service, first -> new LinkedHashMap<>()).put(host, report);
+    mayLackWorld.add(service);
+  }
+
+  void worldRemoved(WorldId world) {
+    if (declarations.containsKey(world)) {
+      mayLackWorld.add(world);
+    }
+  }
+
+  /** Returns the declared services that have no world, ordered by name. */
+  public List<WorldId> declaredWithoutWorld(Predicate<WorldId> hasWorld) {
+    mayLackWorld.removeIf(service -> !declarations.containsKey(service) || hasWorld.test(service));
+    return List.copyOf(mayLackWorld);
   }
 
   /** Returns the hosts that have declared each service, with the latest report of each. */

@@ -358,6 +358,7 @@ public final class MeshState {
     unpublished.remove(world.id());
     needHosts.remove(world.id());
     ledger.remove(world.id());
+    hosts.worldRemoved(world.id());
     world.hosts().byRank().values().forEach(host -> hosts.used(host, world.id(), false));
   }
 
