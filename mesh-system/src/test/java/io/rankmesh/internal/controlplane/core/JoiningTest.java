@@ -69,6 +69,21 @@ class JoiningTest {
   }
 
   @Test
+  void procsThatJoinTogetherGetTheirOwnRepliesAndMakeTheirWorldLive() {
+    scene.hostsArrive(HOST_A);
+    scene.createWorld(world(TRAIN).ranks(1));
+    long incarnation = scene.incarnationOf(TRAIN_0);
+    JoinRequest outsideTheShape = joinRequest(TRAIN_1, incarnation, HOST_A);
+
+    List<JoinReply> replies =
+        scene.worlds.joinFromHost(
+            List.of(outsideTheShape, joinRequest(TRAIN_0, incarnation, HOST_A)), scene.now);
+
+    assertThat(replies).hasExactlyElementsOfTypes(JoinReply.Refused.class, JoinReply.Joined.class);
+    assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
+  }
+
+  @Test
   @DisplayName("SA-4: the world of a proc that joins first is shown as awaiting creation")
   void aProcMakesAWorldThatAwaitsCreation() {
     scene.procJoinsAs(TRAIN_3, INCARNATION);
