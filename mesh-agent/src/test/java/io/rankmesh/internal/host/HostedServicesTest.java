@@ -473,7 +473,9 @@ class HostedServicesTest {
     host.spawn(SERVICE, SERVE, 0);
 
     awaitReport(report -> report.failing().contains(0));
-    assertThat(report().failed().hasCausedOutage()).isTrue();
+    assertThat(report().failed().hasCausedOutage())
+        .as("another load would stop no member")
+        .isFalse();
     assertThat(report().failed().error()).contains("load 0");
   }
 

@@ -216,7 +216,7 @@ final class HostedService {
     int rank = proc.rank().value();
     Optional<String> error = Optional.ofNullable(ahead.get(rank)).flatMap(Task::error);
     if (error.isPresent()) {
-      failures.failed(rank, error.get(), Cause.LOAD_FOR_MOVE, agent.now());
+      failures.failed(rank, error.get(), Cause.LOAD, agent.now());
       discard(rank);
     }
     reportSoon();

@@ -12,9 +12,9 @@ import java.util.Set;
 
 /**
  * Remembers which ranks of a service have failed to start on this host, and decides when the host
- * may be tried again. After a failure that has left a rank down, the backoff is long, because each
- * trial may stop a healthy member elsewhere. A failed preparation disturbs nobody, so it is soon
- * repeated.
+ * may be tried again. After a member has failed, the backoff is long, because each trial may stop a
+ * healthy member elsewhere. A failed preparation is repeated while the old member serves, which
+ * disturbs nobody, so its backoff is short.
  */
 public final class StartFailures {
   private static final int MAX_ERROR_LENGTH = 300;
@@ -27,9 +27,7 @@ public final class StartFailures {
 
   /** What has failed. */
   public enum Cause {
-    /** The preparation of a rank whose old member still serves. */
-    LOAD_FOR_MOVE,
-    /** The preparation of a rank that is down. */
+    /** A preparation. */
     LOAD,
     /** A member that had its value. */
     MEMBER
@@ -39,18 +37,15 @@ public final class StartFailures {
   private static final class Wait {
     final Backoff lengths;
     Instant end = Instant.MIN;
-    boolean isForMember;
 
     Wait(Duration first, Duration longest) {
       this.lengths = new Backoff(first, longest);
     }
 
-    void begin(Cause cause, Instant now) {
+    void begin(Instant now) {
       if (!now.isBefore(end)) {
         end = now.plus(lengths.next());
-        isForMember = false;
       }
-      isForMember |= cause == Cause.MEMBER;
     }
 
     void reset() {
@@ -60,25 +55,21 @@ public final class StartFailures {
   }
 
   public void failed(int rank, String why, Cause cause, Instant now) {
-    hasCausedOutage = cause != Cause.LOAD_FOR_MOVE;
+    hasCausedOutage = cause == Cause.MEMBER;
     ranks.add(rank);
     error = why.substring(0, Math.min(why.length(), MAX_ERROR_LENGTH));
-    (hasCausedOutage ? afterOutage : afterPreparation).begin(cause, now);
+    (hasCausedOutage ? afterOutage : afterPreparation).begin(now);
   }
 
   /**
-   * Ends the present waits after failed loads, because a deletion has freed space. Later waits are
+   * Ends the present wait after failed loads, because a deletion has freed space. Later waits are
    * no shorter for that.
    *
    * <p>The wait after a failed member goes on. Its files are deleted as soon as its rank serves
    * elsewhere, so the host would otherwise stop a healthy member again and again.
    */
   public void spaceFreed() {
-    for (Wait wait : List.of(afterOutage, afterPreparation)) {
-      if (!wait.isForMember) {
-        wait.end = Instant.MIN;
-      }
-    }
+    afterPreparation.end = Instant.MIN;
   }
 
   /**

@@ -234,6 +234,7 @@ class HostedServiceTest {
     PreparedValue value = services.start(PROC).orElseThrow().prepared().orElseThrow();
     Waiting.get(value.value());
     agent.tell(new ServiceEvent.MemberChanged(PROC, new State.Failing("no such column")));
+    awaitReport(INDEX, report -> report.failed().error().equals("no such column"));
     failing.add("load 0");
     value.reload();
     awaitReport(INDEX, report -> report.failed().error().contains("no space"));

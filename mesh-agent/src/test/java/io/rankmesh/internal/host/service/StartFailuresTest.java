@@ -35,8 +35,8 @@ class StartFailuresTest {
 
   @Test
   void aRecoveryClearsAllRanksButAStartOnlyItsOwn() {
-    failures.failed(0, "no database", Cause.LOAD_FOR_MOVE, at(0));
-    failures.failed(1, "no database", Cause.LOAD_FOR_MOVE, at(0));
+    failures.failed(0, "no database", Cause.LOAD, at(0));
+    failures.failed(1, "no database", Cause.LOAD, at(0));
 
     failures.started(0);
     assertThat(failures.report(at(1)).ranks()).containsExactly(1);
@@ -50,7 +50,7 @@ class StartFailuresTest {
     Instant now = at(0);
     List<Long> seconds = new ArrayList<>();
     while (seconds.size() < 8) {
-      failures.failed(0, "connection reset", Cause.LOAD_FOR_MOVE, now);
+      failures.failed(0, "connection reset", Cause.LOAD, now);
       Duration left = failures.backoffLeft(now).orElseThrow();
       seconds.add(left.toSeconds());
       now = now.plus(left);
@@ -58,13 +58,13 @@ class StartFailuresTest {
     assertThat(seconds).containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 60L, 60L);
 
     failures.started(0);
-    failures.failed(0, "connection reset", Cause.LOAD_FOR_MOVE, now);
+    failures.failed(0, "connection reset", Cause.LOAD, now);
     assertThat(failures.backoffLeft(now)).contains(Duration.ofSeconds(1));
   }
 
   @Test
   void anOutageLengthensTheBackoffOfAPreparation() {
-    failures.failed(0, "connection reset", Cause.LOAD_FOR_MOVE, at(0));
+    failures.failed(0, "connection reset", Cause.LOAD, at(0));
     failures.failed(1, "no such column", Cause.MEMBER, at(0));
 
     assertThat(failures.isBackingOff(1, at(59))).isTrue();
@@ -76,9 +76,9 @@ class StartFailuresTest {
     failures.failed(/* rank= */ 0, "disk full", Cause.LOAD, at(0));
 
     failures.spaceFreed();
-    assertThat(failures.report(at(1)).isBackingOff()).isFalse();
+    assertThat(failures.report(at(0)).isBackingOff()).isFalse();
     failures.failed(/* rank= */ 0, "disk full", Cause.LOAD, at(1));
 
-    assertThat(failures.backoffLeft(at(1))).contains(Duration.ofMinutes(2));
+    assertThat(failures.backoffLeft(at(1))).contains(Duration.ofSeconds(2));
   }
 }

@@ -102,7 +102,8 @@ public record ServiceReport(
    * The ranks that could not be prepared or started on the host, wherever they are now.
    *
    * @param error the latest error
-   * @param hasCausedOutage whether that error came after the old member had stopped
+   * @param hasCausedOutage whether that error is a member's and not a preparation's, so that
+   *     another attempt would first stop the old member
    * @param isBackingOff whether it is too early to move these ranks to the host again. A deletion
    *     on the host ends the wait after failed preparations, but not that after a failed member.
    */
