@@ -122,14 +122,16 @@ public final class OpenRequests {
   /**
    * Tells the node of a receiver to skip its request of an ask, unless it has begun. The notice
    * takes the lane of the request, so that it does not arrive first.
+   *
+   * @param isOvertaken whether another replica has answered it
    */
-  public void cancel(Receivers receivers, int position, String ask) {
+  public void cancel(Receivers receivers, int position, String ask, boolean isOvertaken) {
+    AskCancelled notice = new AskCancelled(isOvertaken ? Optional.of(true) : Optional.empty());
     String name = ReplyRefs.nameOf(ask, receivers.ranks()[position]);
     String lane = receivers.inboxes().get(position).lane();
     receivers
         .node(position)
-        .ifPresent(node ->
-            router.links.tell(refs.refOn(node, name), new AskCancelled(), lane, lost -> {}));
+        .ifPresent(node -> router.links.tell(refs.refOn(node, name), notice, lane, lost -> {}));
   }
 
   private CompletionStage<Done> whenFailuresAreSent() {
@@ -425,14 +427,17 @@ public final class OpenRequests {
 
     /** Closes a request whose caller has stopped waiting. */
     private void expire() {
-      // An exception explains a missing reply, and the member that has thrown it is gone.
-      boolean isOwed = hasBegun && !hasThrown && !isOrphan;
-      if (isOwed && port.lateWork.isPresent()) {
+      if (isOwed() && port.lateWork.isPresent()) {
         work = port.lateWork.get().begin();
       }
-      if (close(TOO_LATE) && isOwed) {
+      if (close(TOO_LATE) && isOwed()) {
         port.unanswered.onTimeout(type, arrivedAt);
       }
+    }
+
+    /** An exception explains a missing reply, and the member that has thrown it is gone. */
+    private boolean isOwed() {
+      return hasBegun && !hasThrown && !isOrphan;
     }
 
     /** Listens for the reply to a closed request, because only that shows the end of its work. */
@@ -499,8 +504,11 @@ public final class OpenRequests {
      */
     @Override
     public void accept(Object reply) {
-      if (reply instanceof AskCancelled) {
+      if (reply instanceof AskCancelled notice) {
         isCancelled = true;
+        if (notice.isOvertaken().orElse(false) && !isSettled.get() && isOwed()) {
+          port.unanswered.onOvertaken(type, AwakeClock.nanos());
+        }
       } else if (isSettled.compareAndSet(false, true)) {
         try {
           send(reply);

@@ -58,4 +58,15 @@ class UnansweredAsksTest {
 
     assertThat(asks.silence(/* now= */ 71).orElseThrow().duration()).hasNanos(10);
   }
+
+  @Test
+  @DisplayName("PA-34: one read that another replica has answered begins a silence, until a reply")
+  void oneOvertakenReadIsEvidence() {
+    asks.onOvertaken(String.class, /* now= */ 100);
+    assertThat(asks.silence(/* now= */ 110)).map(Silence::duration).contains(Duration.ofNanos(10));
+
+    asks.onReply(/* now= */ 111);
+    timeOut(/* arrivedAt= */ 112);
+    assertThat(asks.silence(/* now= */ 200)).isEmpty();
+  }
 }

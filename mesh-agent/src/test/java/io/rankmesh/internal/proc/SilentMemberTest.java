@@ -108,6 +108,24 @@ class SilentMemberTest {
     assertThat(states).noneMatch(State.Hung.class::isInstance);
   }
 
+  @Test
+  @Tag("slow") // the silence is measured on the real clock
+  @DisplayName("PA-34: a member is hung before any timeout if another replica answers its read")
+  void isHungIfItsReadIsOvertaken() {
+    caster.timeout = Duration.ofHours(1);
+    TestCaster.Answers read = caster.ask(member, Query::new);
+    pool.receiveMessage();
+
+    read.overtake(member);
+
+    Waiting.until(
+        "the hang",
+        () -> {
+          check();
+          return states.getLast() instanceof State.Hung;
+        });
+  }
+
   private void check() {
     proc.settle();
     ManualTime.get(node.kit.system()).timePasses(Duration.ofSeconds(1));

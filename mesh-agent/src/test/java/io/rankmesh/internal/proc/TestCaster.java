@@ -150,7 +150,12 @@ final class TestCaster {
     }
 
     void cancel(Receivers to) {
-      router.requests().cancel(to, 0, id);
+      router.requests().cancel(to, 0, id, /* isOvertaken= */ false);
+    }
+
+    /** Tells the first receiver that another replica has answered. */
+    void overtake(Receivers to) {
+      router.requests().cancel(to, 0, id, /* isOvertaken= */ true);
     }
 
     void expectNoMore() {

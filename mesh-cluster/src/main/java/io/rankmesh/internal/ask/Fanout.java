@@ -51,6 +51,9 @@ public interface Fanout {
     /** Makes a request fail instead of being handled, unless its member has begun it. */
     void withdraw(int position);
 
+    /** Like {@link #withdraw}, but also tells a member that has begun that another has answered. */
+    void withdrawAsOvertaken(int position);
+
     void after(long delay, Runnable action);
   }
 }

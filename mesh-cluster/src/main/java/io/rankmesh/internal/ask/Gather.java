@@ -216,7 +216,7 @@ public final class Gather<R, T> implements WorldWatch.Listener {
   /** Keeps a request from being handled, if it still waits here or in its receiver's mailbox. */
   private void withdraw(int position) {
     if (!receipt(position).withdraw() && !receipt(position).hasBegun()) {
-      world.router().requests().cancel(receivers, position, id);
+      world.router().requests().cancel(receivers, position, id, /* isOvertaken= */ false);
     }
   }
 
@@ -497,6 +497,13 @@ public final class Gather<R, T> implements WorldWatch.Listener {
     @Override
     public void withdraw(int position) {
       Gather.this.withdraw(position);
+    }
+
+    @Override
+    public void withdrawAsOvertaken(int position) {
+      if (!receipt(position).withdraw()) {
+        world.router().requests().cancel(receivers, position, id, /* isOvertaken= */ true);
+      }
     }
 
     @Override

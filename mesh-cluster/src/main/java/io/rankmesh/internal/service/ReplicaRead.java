@@ -9,6 +9,7 @@ import io.rankmesh.internal.ask.ReplySink;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.internal.service.core.ReplicaSet;
 import io.rankmesh.topology.Slice;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -36,6 +37,12 @@ import org.jspecify.annotations.Nullable;
  * The read never waits for such a <em>probe</em>, and only its value counts.
  */
 public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
+  /**
+   * A read that one replica has answered in this time is no long poll and no part of a batch, so
+   * another replica's silence is evidence of a hang.
+   */
+  private static final Duration QUICK_READ = Duration.ofSeconds(2);
+
   private final Slice slice;
   private final ServiceLayout layout;
   private final IntFunction<Optional<String>> servingNode;
@@ -299,7 +306,14 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
     void decide(Reply<R> result) {
       isDecided = true;
       undecided--;
-      open().forEach(attempt -> outlet().withdraw(attempt.position));
+      for (Attempt attempt : open()) {
+        boolean isQuick = outlet().now() - attempts.getFirst().sentAt <= QUICK_READ.toNanos();
+        if (isQuick && !(result instanceof Reply.Failure)) {
+          outlet().withdrawAsOvertaken(attempt.position);
+        } else {
+          outlet().withdraw(attempt.position);
+        }
+      }
       sink.onReply(index, result);
     }
   }

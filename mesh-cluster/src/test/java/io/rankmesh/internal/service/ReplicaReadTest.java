@@ -360,4 +360,19 @@ class ReplicaReadTest {
 
     assertThat(three.run().get(0).asked).containsExactly(0, 2);
   }
+
+  @ParameterizedTest
+  @CsvSource({"10, true", "12000, false"})
+  @DisplayName(
+      "PA-34: a silent replica is told that it was overtaken, unless the answer was slow too")
+  void onlyAQuickAnswerOvertakes(long millis, boolean isOvertaken) {
+    shard.timeout = 75_000;
+    first.state = State.SILENT;
+    second.millis = read -> millis;
+
+    List<Read> reads = run(/* count= */ 2, /* interval= */ 1, GOOD);
+
+    assertThat(reads).allMatch(Read::isAnswered);
+    assertThat(reads.stream().anyMatch(read -> read.overtaken.contains(0))).isEqualTo(isOvertaken);
+  }
 }

@@ -25,6 +25,8 @@ import java.util.stream.IntStream;
 final class SimulatedShard {
   static final long TIMEOUT = 1000;
 
+  long timeout = TIMEOUT;
+
   final List<Member> members = new ArrayList<>();
   final List<Read> reads = new ArrayList<>();
   private final ReplicaSet replicas = new ReplicaSet(0);
@@ -102,6 +104,7 @@ final class SimulatedShard {
     final Kind kind;
     final Set<Integer> asked = new HashSet<>();
     final Set<Integer> withdrawn = new HashSet<>();
+    final Set<Integer> overtaken = new HashSet<>();
     Reply<Integer> result;
     long latency;
     private final long sentAt = now;
@@ -129,7 +132,7 @@ final class SimulatedShard {
                 result = reply;
                 latency = now - sentAt;
               }));
-      event(TIMEOUT, this::expire);
+      event(timeout, this::expire);
       read.start(this);
     }
 
@@ -169,9 +172,9 @@ final class SimulatedShard {
         Member member = members.get(rank);
         member.received++;
         long start = member.isConcurrent ? now : Math.max(now, member.busyUntil);
-        if (member.state == State.UP && start < sentAt + TIMEOUT) {
+        if (member.state == State.UP && start < sentAt + timeout) {
           member.busyUntil =
-              start + (kind == Kind.ENDLESS ? 2 * TIMEOUT : member.millis.applyAsLong(this));
+              start + (kind == Kind.ENDLESS ? 2 * timeout : member.millis.applyAsLong(this));
           in(start - now, () -> begin(rank));
           event(member.busyUntil - now, () -> finish(rank));
         }
@@ -207,6 +210,12 @@ final class SimulatedShard {
     }
 
     @Override
+    public void withdrawAsOvertaken(int position) {
+      overtaken.add(position);
+      withdraw(position);
+    }
+
+    @Override
     public void withdraw(int position) {
       withdrawn.add(position);
       if (members.get(position).state == State.REFUSING) {
@@ -236,7 +245,7 @@ final class SimulatedShard {
 
     @Override
     public long timeout() {
-      return TimeUnit.MILLISECONDS.toNanos(TIMEOUT);
+      return TimeUnit.MILLISECONDS.toNanos(timeout);
     }
 
     @Override

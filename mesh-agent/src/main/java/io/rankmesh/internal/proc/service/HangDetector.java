@@ -31,7 +31,7 @@ final class HangDetector {
     return silence
         .filter(it -> it.duration().compareTo(timeout) >= 0)
         .map(it ->
-            "answering no ask for %d s, while %d that it had begun, such as a %s, have timed out"
+            "answering no ask for %d s, while %d that it had begun, such as a %s, have timed out or been answered by another replica"
                 .formatted(it.duration().toSeconds(), it.asks(), it.type().getSimpleName()));
   }
 }
