@@ -27,6 +27,10 @@ public enum WaitReason {
   REPLICA_ON_HOST("each host already has a replica of the shard; add a node"),
   /** Ranks have recently failed to load or start on the node. */
   FAILED_START("ranks have failed to start on the host; see the log of its node"),
+  /** The shard can't load on the node, because a close or deletion there has not returned. */
+  CALL_STUCK(
+      "a call into the application for this shard has not returned; see the log of its node"),
+
   /** An update is replacing the nodes, and the new ones keep room for their shares. */
   UPDATE_IN_PROGRESS("an update is replacing the nodes"),
   /** A node has joined within the last {@code mesh.system.rebalance-delay}. */

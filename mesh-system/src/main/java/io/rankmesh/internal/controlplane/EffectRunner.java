@@ -99,6 +99,15 @@ public final class EffectRunner {
               find, reply -> new HostMessage.FindPort(epoch, find.world(), reply));
       case Effect.PlanServices plan ->
           setup.transport().send(host(plan.host()), plan.toMessage(epoch));
+      case Effect.LogMove move ->
+          context
+              .getLog()
+              .info(
+                  "service {}: trying to move ranks [{}] to {}, {}",
+                  move.world(),
+                  move.ranks(),
+                  move.host().node(),
+                  move.why());
       case Effect.RefuseHost refuse -> {
         context.getLog().error("{}", refuse.refusal());
         host(refuse.host()).tell(new HostMessage.Refused(epoch, refuse.refusal()));

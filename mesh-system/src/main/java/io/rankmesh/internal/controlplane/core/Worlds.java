@@ -292,42 +292,40 @@ public final class Worlds {
   public void deadlineExpired(Deadline deadline, Instant now) {
     if (!takeover.isOver()) {
       state.emit(new Effect.StartDeadline(deadline, state.limits().retry()));
-    } else if (deadline instanceof Deadline.StopTimeout) {
-      shutdowns.deadlineExpired(deadline.world());
-    } else if (deadline instanceof Deadline.Declarations) {
-      services.deadlineExpired(deadline.world());
-    } else if (deadline instanceof Deadline.Rebalance) {
-      services.moves().resume();
-    } else if (deadline instanceof Deadline.Planning) {
-      services.plan(now);
-    } else if (deadline instanceof Deadline.Confirmations) {
-      services.moves().reconsider();
-    } else if (deadline instanceof Deadline.Switches) {
-      services.moves().switchesTimedOut();
-    } else if (deadline instanceof Deadline.ProgramsKilled) {
-      hosts.hold(deadline.world(), false);
-    } else if (deadline.world().equals(WorldId.SYSTEM)) {
-      drains.stalled();
-    } else {
-      state.converging(deadline.world()).ifPresent(world -> deadlineExpired(deadline, world, now));
+      return;
+    }
+    Optional<WorldState> world = state.converging(deadline.world());
+    switch (deadline) {
+      case Deadline.StopTimeout _ -> shutdowns.deadlineExpired(deadline.world());
+      case Deadline.Declarations _ -> services.deadlineExpired(deadline.world());
+      case Deadline.Rebalance _ -> services.moves().resume();
+      case Deadline.Planning _ -> services.plan(now);
+      case Deadline.Confirmations _ -> services.moves().reconsider();
+      case Deadline.Switches _ -> services.moves().switchesTimedOut();
+      case Deadline.ProgramsKilled _ -> hosts.hold(deadline.world(), false);
+      case Deadline.Stalled _ when deadline.world().equals(WorldId.SYSTEM) -> drains.stalled();
+      case Deadline.Stalled _ -> world.ifPresent(this::changesStalled);
+      case Deadline.Return timeout ->
+          wakeService(world, service -> service.absences().timedOut(timeout.absence()));
+      case Deadline.Rescues _ -> wakeService(world, service -> service.rescues().pauseEnded());
+      case Deadline.Rejoin _ -> world.ifPresent(takeover::giveUp);
+      case Deadline.Eviction _ -> world.ifPresent(it -> evictions.deadlineExpired(it, now));
     }
   }
 
-  private void deadlineExpired(Deadline deadline, WorldState world, Instant now) {
-    switch (deadline) {
-      case Deadline.Stalled _ -> {
-        changes.stalled(world);
-        state.wake(world);
-      }
-      case Deadline.Return timeout -> {
-        if (ServiceWorkload.isService(world)) { // another world may have taken the name meanwhile
-          ServiceWorkload.of(world).absences().timedOut(timeout.absence());
-          state.wake(world);
-        }
-      }
-      case Deadline.Rejoin _ -> takeover.giveUp(world);
-      default -> evictions.deadlineExpired(world, now);
-    }
+  private void changesStalled(WorldState world) {
+    changes.stalled(world);
+    state.wake(world);
+  }
+
+  /** Does nothing if another kind of world has taken the service's name meanwhile. */
+  private void wakeService(Optional<WorldState> world, Consumer<ServiceWorkload> change) {
+    world
+        .filter(ServiceWorkload::isService)
+        .ifPresent(service -> {
+          change.accept(ServiceWorkload.of(service));
+          state.wake(service);
+        });
   }
 
   /**

@@ -1,12 +1,13 @@
 package io.rankmesh.internal.controlplane.core.service;
 
-import io.rankmesh.internal.controlplane.core.service.allocation.Snapshot;
-import io.rankmesh.internal.controlplane.core.service.allocation.Snapshot.Availability;
-import io.rankmesh.internal.controlplane.core.service.allocation.Snapshot.Membership;
-import io.rankmesh.internal.controlplane.core.service.allocation.Snapshot.NodeInfo;
-import io.rankmesh.internal.controlplane.core.service.allocation.Snapshot.Phase;
-import io.rankmesh.internal.controlplane.core.service.allocation.Snapshot.RankInfo;
-import io.rankmesh.internal.controlplane.core.service.allocation.Snapshot.ServiceInfo;
+import io.rankmesh.internal.controlplane.core.service.allocation.Allocator;
+import io.rankmesh.internal.controlplane.core.service.model.Snapshot;
+import io.rankmesh.internal.controlplane.core.service.model.Snapshot.Availability;
+import io.rankmesh.internal.controlplane.core.service.model.Snapshot.Membership;
+import io.rankmesh.internal.controlplane.core.service.model.Snapshot.NodeInfo;
+import io.rankmesh.internal.controlplane.core.service.model.Snapshot.ProcState;
+import io.rankmesh.internal.controlplane.core.service.model.Snapshot.RankInfo;
+import io.rankmesh.internal.controlplane.core.service.model.Snapshot.ServiceInfo;
 import io.rankmesh.internal.controlplane.core.state.HostPool;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
@@ -79,21 +80,22 @@ final class AllocatorInput {
     boolean isMoving = world.goal().isMoving(rank);
     boolean isRestarting = !isMoving && slot.state().isActive() && world.goal().isOutdated(slot);
     return new RankInfo(
-        phase(slot),
+        procState(slot),
         slot.hasProcess() ? slot.host() : world.hosts().of(slot),
         isMoving ? world.hosts().next(rank) : Optional.empty(),
         isRestarting
-            || world.changes().open().stream().anyMatch(change -> change.awaited().contains(rank)));
+            || world.changes().open().stream().anyMatch(change -> change.awaited().contains(rank)),
+        ServiceWorkload.of(world).rescues().of(rank));
   }
 
-  private static Phase phase(ProcSlot slot) {
+  private static ProcState procState(ProcSlot slot) {
     if (slot.state() instanceof RankState.Running) {
-      return Phase.RUNNING;
+      return ProcState.RUNNING;
     } else if (slot.hasProcess()) {
-      return slot.state().isActive() ? Phase.STARTING : Phase.STOPPING;
+      return slot.state().isActive() ? ProcState.STARTING : ProcState.STOPPING;
     } else if (slot.incarnation() == ProcSlot.NEVER) {
-      return Phase.NEW;
+      return ProcState.NEW;
     }
-    return slot.lostIncarnation() == slot.incarnation() ? Phase.LOST : Phase.STOPPED;
+    return slot.lostIncarnation() == slot.incarnation() ? ProcState.LOST : ProcState.STOPPED;
   }
 }

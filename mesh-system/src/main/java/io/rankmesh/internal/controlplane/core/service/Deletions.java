@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 
 /**
  * Decides when hosts delete the files of obsolete shards. Each deletion waits until its host is
- * free to begin it, and then for {@link Confirmations} from that host and those of all replicas.
+ * free to begin it, and then for {@link Confirmations} from that host and those of the replicas
+ * that serve.
  *
  * <p>Unlike a stop, a deletion can always be left for later, so its permit expires. The expiry is a
  * time on the host's own clock, shortly after one that the host has reported. However long the
@@ -63,7 +64,9 @@ public final class Deletions {
   private boolean isConfirmed(WorldState world, HostNode host, Set<Integer> shards, Instant now) {
     Set<HostNode> hosts = new HashSet<>(Set.of(host));
     RankSet replicas = RankSet.of(shards.stream().flatMapToInt(world.layout()::ranksOf));
-    world.ranks().get(replicas).forEach(replica -> hosts.add(replica.host().orElseThrow()));
+    world.ranks().get(replicas).stream()
+        .filter(ServiceMembers.of(world)::isServing)
+        .forEach(replica -> hosts.add(replica.host().orElseThrow()));
     return confirmations
         .missing(world, new Step.Deletion(world.id(), host, shards), hosts, now)
         .isEmpty();

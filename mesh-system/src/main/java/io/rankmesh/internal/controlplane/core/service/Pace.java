@@ -62,9 +62,16 @@ final class Pace {
     } else if (!report.serving().isEmpty()) {
       begun.add(trial);
       busy.add(host);
-    } else if (service.hosts().processesOn(host).stream().anyMatch(members::isLoading)) {
-      begun.add(trial); // a load may never end, so it holds up only its own service
+    } else if (service.hosts().processesOn(host).stream()
+        .anyMatch(slot -> members.isLoading(slot) && !mayNeverLoad(slot.rank(), report))) {
+      begun.add(trial); // a load may be long, so it holds up only its own service
     }
+  }
+
+  private static boolean mayNeverLoad(int rank, ServiceReport report) {
+    ServiceReport.Loads loads = report.loads();
+    return loads.overdue().contains(rank)
+        || loads.blocked().orElse(Set.of()).contains(report.layout().shardOf(rank));
   }
 
   /** Returns whether a further rank of a service must wait for the end of a trial on its host. */

@@ -7,8 +7,8 @@ import io.rankmesh.internal.controlplane.core.reconcile.Launcher;
 import io.rankmesh.internal.controlplane.core.reconcile.Placement;
 import io.rankmesh.internal.controlplane.core.service.allocation.Allocator;
 import io.rankmesh.internal.controlplane.core.service.allocation.Plan;
-import io.rankmesh.internal.controlplane.core.service.allocation.Ruling;
-import io.rankmesh.internal.controlplane.core.service.allocation.Snapshot.Membership;
+import io.rankmesh.internal.controlplane.core.service.model.Ruling;
+import io.rankmesh.internal.controlplane.core.service.model.Snapshot.Membership;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -145,8 +146,8 @@ public final class ServiceMoves {
           .whyStuck(slot)
           .ifPresent(why -> ChangeTracker.fail(world, slot, why.toString()));
       if (world.goal().isMoving(slot.rank())) {
-        Optional<WaitReason> hostIsGone =
-            Optional.of(WaitReason.NO_HOST)
+        Optional<Ruling> hostIsGone =
+            Optional.<Ruling>of(new Ruling.No(WaitReason.NO_HOST))
                 .filter(any -> world.hosts().next(slot.rank()).isEmpty());
         hostIsGone
             .or(() -> Optional.ofNullable(plan.cancelled().get(slot.rank())))
@@ -156,7 +157,10 @@ public final class ServiceMoves {
     Map<Integer, HostNode> starts = new TreeMap<>();
     Map<Integer, HostNode> moves = new TreeMap<>();
     plan.placed()
-        .forEach((rank, host) -> (hasProcess(world, rank) ? moves : starts).put(rank, host));
+        .forEach(
+            (rank, place) -> (hasProcess(world, rank) ? moves : starts).put(rank, place.host()));
+    explain(world, plan, moves.keySet());
+    ServiceWorkload.of(world).rescues().planned(plan);
     List<ProcSlot> members =
         world.ranks().get(RankSet.of(moves.keySet())).stream()
             .filter(slot -> slot.state().isActive())
@@ -167,16 +171,33 @@ public final class ServiceMoves {
     noteObstacles(world, plan, now);
   }
 
+  /** Logs which phase has moved which ranks. */
+  private void explain(WorldState world, Plan plan, Set<Integer> moving) {
+    Map<Plan.Place, List<Integer>> byPlace = new LinkedHashMap<>();
+    for (int rank : moving) {
+      byPlace.computeIfAbsent(plan.placed().get(rank), first -> new ArrayList<>()).add(rank);
+    }
+    byPlace.forEach((place, ranks) -> {
+      String why = "because %s (%s)".formatted(place.phase().explanation(), place.phase());
+      state.emit(new Effect.LogMove(world.id(), RankSet.of(ranks), place.host(), why));
+    });
+  }
+
   /** Ends a move. A member keeps running, and a rank without one is placed anew. */
-  private static void cancel(WorldState world, ProcSlot slot, WaitReason reason) {
+  private static void cancel(WorldState world, ProcSlot slot, Ruling ruling) {
     if (slot.state().isActive()) {
       Optional<HostNode> target = world.hosts().next(slot.rank());
       String why =
-          switch (reason) {
-            case NO_HOST -> "its new host is no longer available";
-            case FAILED_START ->
-                ServiceMembers.of(world).cannotStart(target.orElseThrow()).toString();
-            default -> reason.explanation(target.map(HostNode::node));
+          switch (ruling) {
+            case Ruling.Objection objection ->
+                switch (objection.reason()) {
+                  case NO_HOST -> "its new host is no longer available";
+                  case FAILED_START ->
+                      ServiceMembers.of(world).cannotStart(target.orElseThrow()).toString();
+                  default -> objection.reason().explanation(target.map(HostNode::node));
+                };
+            case Ruling.Declined declined -> declined.reason();
+            case Ruling.Yes _ -> throw new IllegalArgumentException("the rules allow the move");
           };
       ChangeTracker.fail(world, slot, slot.proc() + " stays where it is, because " + why);
       world.goal().clear(slot.rank());

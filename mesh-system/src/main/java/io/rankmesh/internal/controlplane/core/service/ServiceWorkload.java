@@ -3,7 +3,7 @@ package io.rankmesh.internal.controlplane.core.service;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.internal.controlplane.core.service.allocation.Allocator;
-import io.rankmesh.internal.controlplane.core.service.allocation.Snapshot;
+import io.rankmesh.internal.controlplane.core.service.model.Snapshot;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState;
@@ -24,13 +24,14 @@ import java.util.stream.Stream;
 
 /**
  * The state that a service has in addition to that of any world: the reports about its {@link
- * ServiceMembers}, its {@link LastPlan} and its {@link Absences}.
+ * ServiceMembers}, its {@link LastPlan}, its {@link Absences} and its {@link Rescues}.
  */
 public final class ServiceWorkload implements Workload {
   private final MeshState mesh;
   private final WorldState world;
   private final ServiceMembers members;
   private final Absences absences;
+  private final Rescues rescues;
   private LastPlan lastPlan = LastPlan.NONE;
 
   private ServiceWorkload(MeshState mesh, WorldState world) {
@@ -38,6 +39,7 @@ public final class ServiceWorkload implements Workload {
     this.world = world;
     this.members = new ServiceMembers(mesh.hosts(), world);
     this.absences = new Absences(mesh, world);
+    this.rescues = new Rescues(mesh, world);
   }
 
   /** Creates the workload of a world that has just received its request. */
@@ -72,6 +74,10 @@ public final class ServiceWorkload implements Workload {
 
   public Absences absences() {
     return absences;
+  }
+
+  public Rescues rescues() {
+    return rescues;
   }
 
   public LastPlan lastPlan() {

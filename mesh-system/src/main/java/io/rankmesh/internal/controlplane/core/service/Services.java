@@ -397,7 +397,18 @@ public final class Services {
                 .filter(ServiceMembers.of(world)::isServing)
                 .anyMatch(slot ->
                     mayFindPlace(world, slot)
+                        || isRoomForReplicaComing(world, slot)
                         || ServiceMembers.of(world).awaitsReplica(slot, Set.of())));
+  }
+
+  /** The only place for a shard may be kept for another replica, which has no member to lose. */
+  private static boolean isRoomForReplicaComing(WorldState world, ProcSlot slot) {
+    return ServiceMembers.of(world).steadyReplicas(slot, Set.of()).findAny().isEmpty()
+        && world
+            .layout()
+            .otherReplicas(slot.rank())
+            .mapToObj(LastPlan.of(world)::whyUnplaced)
+            .anyMatch(Optional.of(WaitReason.FREEING_ROOM)::equals);
   }
 
   /**

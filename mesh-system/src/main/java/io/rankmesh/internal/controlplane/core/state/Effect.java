@@ -100,6 +100,9 @@ public sealed interface Effect {
     }
   }
 
+  /** Logs that ranks of a service have begun to move, and why. */
+  record LogMove(WorldId world, RankSet ranks, HostNode host, String why) implements Effect {}
+
   /** Notifies the host that no world uses it. */
   record RefuseHost(HostNode host, Refusal refusal) implements Effect {}
 
@@ -217,6 +220,9 @@ public sealed interface Effect {
 
     /** The end of the wait for a node to return, with the number of its absence. */
     record Return(WorldId world, long absence) implements Deadline {}
+
+    /** The end of the pause between two attempts to start a service's failing ranks elsewhere. */
+    record Rescues(WorldId world) implements Deadline {}
 
     /** No further host has joined, so services may spread. The world is {@link WorldId#SYSTEM}. */
     record Rebalance(WorldId world) implements Deadline {}

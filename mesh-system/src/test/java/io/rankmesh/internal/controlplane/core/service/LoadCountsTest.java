@@ -10,6 +10,7 @@ import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.Scene;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -151,5 +153,55 @@ class LoadCountsTest {
     nodes.subList(0, 2).forEach(hosts::nodeIsRemoved);
 
     assertEvenAfterFewLoads(nodes.subList(2, 6), /* fewest= */ 4);
+  }
+
+  /** Restarts each node with its disk. A node's name is that of its disk, and then its version. */
+  private void updateInPlace(List<String> disks, int version, Map<WorldId, Shape> services) {
+    for (String disk : disks.reversed()) {
+      hosts.nodeShutsDown(disk + (version - 1));
+      hosts.nodeJoinsAndBecomesReady(services, String.valueOf(version), disk + version);
+    }
+    hosts.rebalanceDelayPasses();
+  }
+
+  private void startWithDisks(List<String> disks, Map<WorldId, Shape> services) {
+    hosts.hasDisks = true;
+    hosts.returnTimeout = Duration.ofMinutes(5);
+    hosts.diskOf = node -> node.substring(0, 1);
+    hosts.zone = node -> Optional.empty();
+    hosts.nodesJoin(
+        services, VERSION_1, disks.stream().map(disk -> disk + 1).toArray(String[]::new));
+    hosts.loads.clear();
+    hosts.coldLoads = 0;
+  }
+
+  @Test
+  @DisplayName(
+      "SA-42: the guide's change of shards builds at most a quarter more than the new service")
+  void aChangeOfShardsInPlace() {
+    List<String> disks = OLD_NODES.subList(0, 3);
+    Shape old = Shape.parse("shard=3,replica=2");
+    hosts.capacityBytes = node -> 20;
+    startWithDisks(disks, Map.of(TRAIN, old));
+
+    updateInPlace(disks, /* version= */ 2, Map.of(TRAIN, old, EVAL, SHAPE));
+    updateInPlace(disks, /* version= */ 3, Map.of(TRAIN, old, EVAL, SHAPE));
+    updateInPlace(disks, /* version= */ 4, Map.of(EVAL, SHAPE));
+
+    assertThat(hosts.coldLoads).isBetween(12, 15);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, 14})
+  @DisplayName("SA-42: while an update removes a service, the one that stays builds nothing")
+  void aRemovalInPlace(int capacity) {
+    List<String> disks = OLD_NODES.subList(0, 4);
+    Shape staying = Shape.parse("shard=4,replica=3");
+    hosts.capacityBytes = node -> capacity;
+    startWithDisks(disks, Map.of(TRAIN, Shape.parse("shard=4,replica=2"), EVAL, staying));
+
+    updateInPlace(disks, /* version= */ 2, Map.of(EVAL, staying));
+
+    assertThat(hosts.loads).noneMatch(load -> load.isCold() && load.service().equals(EVAL));
   }
 }

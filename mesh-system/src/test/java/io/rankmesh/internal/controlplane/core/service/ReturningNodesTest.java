@@ -615,4 +615,25 @@ class ReturningNodesTest {
   private int shardsOnDisksOf(String... nodes) {
     return Stream.of(nodes).mapToInt(node -> hosts.shardsOnDisk(node).size()).sum();
   }
+
+  @ParameterizedTest
+  @MethodSource("pairs")
+  @DisplayName(
+      "SA-43: two nodes that crash together and return one by one load nothing from scratch")
+  void twoCrashedNodesReturn(List<String> pair) {
+    Scene other = new Scene();
+    ServiceHosts grown = emptyHosts(other);
+    grown.zone = hosts.zone;
+    Stream.of("b", "e", "c", "a", "f", "d")
+        .forEach(node -> grown.nodesJoin(INDEX, VERSION_1, node));
+    pair.forEach(other::nodeBecomesUnreachable);
+    pair.forEach(grown::nodeIsRemoved);
+    grown.coldLoads = 0;
+
+    grown.skipsRebalanceDelay = false;
+    pair.reversed().forEach(node -> grown.nodesJoin(INDEX, VERSION_1, returned(node)));
+    grown.rebalanceDelayPasses();
+
+    assertThat(grown.coldLoads).as(grown.hostOfEachRank()).isZero();
+  }
 }

@@ -2,11 +2,13 @@ package io.rankmesh.internal.controlplane.core.service;
 
 import static io.rankmesh.internal.controlplane.core.Given.exitCode;
 import static io.rankmesh.internal.controlplane.core.Given.joinRequest;
+import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.core.Given;
 import io.rankmesh.internal.controlplane.core.Scene;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -63,7 +65,7 @@ public final class ServiceHosts {
   private final Map<String, Map<WorldId, ServiceReport>> reported = new HashMap<>();
   private final Map<ProcId, String> blocked = new HashMap<>();
   private final Set<List<?>> provenHosts = new HashSet<>();
-  private final Map<String, Set<Integer>> disks = new HashMap<>();
+  private final Map<List<?>, Set<Integer>> disks = new HashMap<>();
   final Map<Effect.Deadline, Duration> returnDeadlines = new HashMap<>();
   private boolean isPostponed;
 
@@ -76,6 +78,7 @@ public final class ServiceHosts {
   boolean awaitsDownedHosts;
   boolean haveMembersJustStarted;
   boolean isBackingOff = true;
+  boolean areFailuresOfMembers;
   BiPredicate<String, Integer> isStillLoading = (node, rank) -> false;
   BiPredicate<String, Integer> failsToLoad = (node, rank) -> false;
   BiPredicate<String, Integer> memberHangs = (node, rank) -> false;
@@ -119,6 +122,14 @@ public final class ServiceHosts {
   /** How many loads have begun, for members or ahead of a move. */
   int loadsBegun;
 
+  /** The loads that have begun. */
+  final List<Load> loads = new ArrayList<>();
+
+  record Load(String node, WorldId service, int shard, boolean isCold) {}
+
+  /** The pauses between the attempts of failing ranks, as their deadlines were started. */
+  final List<Duration> rescuePauses = new ArrayList<>();
+
   /** All warnings that the control plane has published. */
   final List<String> warnings = new ArrayList<>();
 
@@ -158,12 +169,14 @@ public final class ServiceHosts {
       for (int rank : report.loads().held()) {
         if (!old.contains(rank)) {
           loadsBegun++;
-          coldLoads += report.localShards().contains(report.layout().shardOf(rank)) ? 0 : 1;
+          int shard = report.layout().shardOf(rank);
+          coldLoads += report.localShards().contains(shard) ? 0 : 1;
+          loads.add(new Load(node, id, shard, !report.localShards().contains(shard)));
         }
       }
       if (hasDisks) {
         Stream.concat(report.serving().stream(), report.prepared().stream())
-            .forEach(rank -> shardsOnDisk(node).add(report.layout().shardOf(rank)));
+            .forEach(rank -> shardsOnDisk(node, id).add(report.layout().shardOf(rank)));
       }
       used += report.loads().held().size() * report.rankBytes();
     }
@@ -174,7 +187,11 @@ public final class ServiceHosts {
 
   /** Returns the shards on a node's disk, which a test may change. */
   Set<Integer> shardsOnDisk(String node) {
-    return disks.computeIfAbsent(diskOf.apply(node), first -> new TreeSet<>());
+    return shardsOnDisk(node, TRAIN);
+  }
+
+  Set<Integer> shardsOnDisk(String node, WorldId service) {
+    return disks.computeIfAbsent(List.of(diskOf.apply(node), service), first -> new TreeSet<>());
   }
 
   /** Returns the times after which the waits for nodes end, as their deadlines were started. */
@@ -186,6 +203,11 @@ public final class ServiceHosts {
     for (Effect.Deadline deadline : List.copyOf(returnDeadlines.keySet())) {
       scene.deadlineExpires(deadline);
     }
+    runUntilIdle();
+  }
+
+  void rescuePauseEnds() {
+    scene.deadlineExpires(new Effect.Deadline.Rescues(TRAIN));
     runUntilIdle();
   }
 
@@ -217,7 +239,12 @@ public final class ServiceHosts {
 
   /** Shuts a node down in order, and checks that it need not wait for its leave timeout. */
   void nodeShutsDown(String node) {
-    assertThat(asksToShutDown(node)).as("%s may leave %s", node, hostOfEachRank()).isTrue();
+    assertThat(asksToShutDown(node))
+        .as(() ->
+            node
+                + " may leave: "
+                + scene.snapshots().stream().map(WorldSnapshot::problems).toList())
+        .isTrue();
     nodeLeaves(node);
   }
 
@@ -303,7 +330,9 @@ public final class ServiceHosts {
       scene.deadlineExpires(timer.deadline());
     } else if (request instanceof Effect.StartDeadline timer) {
       isPostponed |= timer.deadline() instanceof Effect.Deadline.Rebalance;
-      if (timer.deadline() instanceof Effect.Deadline.Return) {
+      if (timer.deadline() instanceof Effect.Deadline.Rescues) {
+        rescuePauses.add(timer.after());
+      } else if (timer.deadline() instanceof Effect.Deadline.Return) {
         returnDeadlines.put(timer.deadline(), timer.after());
       }
     } else if (request instanceof Effect.CancelDeadline timer) {
@@ -328,7 +357,7 @@ public final class ServiceHosts {
     plan.obsolete()
         .forEach((service, shards) -> {
           if (!letDeletionsExpire || plan.allowsDeletion(service, nowNanos)) {
-            shardsOnDisk(node).removeAll(shards);
+            shardsOnDisk(node, service).removeAll(shards);
           }
         });
   }
@@ -408,10 +437,10 @@ public final class ServiceHosts {
         Optional.of(Duration.ofMinutes(1)).filter(any -> hasPreparation),
         rankBytes.applyAsLong(node, id),
         returnTimeout,
-        Set.copyOf(shardsOnDisk(node)),
+        Set.copyOf(shardsOnDisk(node, id)),
         Optional.of(
                 new ServiceReport.Deletable(
-                    isDeleting.test(node) ? Set.of() : Set.copyOf(shardsOnDisk(node)),
+                    isDeleting.test(node) ? Set.of() : Set.copyOf(shardsOnDisk(node, id)),
                     followedAtNanos.getOrDefault(node, 0L)))
             .filter(any -> letDeletionsExpire),
         followed.getOrDefault(node, PlanId.NONE),
@@ -425,7 +454,8 @@ public final class ServiceHosts {
         failing,
         ranks.isEmpty()
             ? FailedStarts.NONE
-            : new FailedStarts(ranks, "disk full", !hasPreparation, isBackingOff),
+            : new FailedStarts(
+                ranks, "disk full", !hasPreparation || areFailuresOfMembers, isBackingOff),
         handlers);
   }
 

@@ -206,8 +206,11 @@ class ServiceMovesTest {
     nodesJoin(VERSION_1, "a", "b");
     nodesJoin(VERSION_1, "c");
 
-    assertThat(List.of("a", "b", "c"))
-        .allMatch(node -> hosts.isReady(node, TRAIN) && ranksOn(node) == 2);
+    assertThat(List.of("a", "b", "c")).allMatch(node -> hosts.isReady(node, TRAIN));
+    String healthy = new StringBuilder(hosts.hostOfEachRank()).deleteCharAt(1).toString();
+    assertThat(List.of('a', 'b', 'c'))
+        .map(node -> healthy.chars().filter(host -> host == node).count())
+        .containsExactlyInAnyOrder(1L, 2L, 2L);
     assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Unhealthy.class);
     assertThat(scene.subscribersCopy().rank(1).proc().orElseThrow().failure().orElseThrow())
         .contains("disk full");

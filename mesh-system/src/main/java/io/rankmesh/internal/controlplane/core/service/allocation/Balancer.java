@@ -1,6 +1,14 @@
 package io.rankmesh.internal.controlplane.core.service.allocation;
 
-import io.rankmesh.internal.controlplane.core.service.allocation.ServiceRank.Decision;
+import io.rankmesh.internal.controlplane.core.service.model.Cluster;
+import io.rankmesh.internal.controlplane.core.service.model.Decision;
+import io.rankmesh.internal.controlplane.core.service.model.Host;
+import io.rankmesh.internal.controlplane.core.service.model.Ruling;
+import io.rankmesh.internal.controlplane.core.service.model.Service;
+import io.rankmesh.internal.controlplane.core.service.model.ServiceRank;
+import io.rankmesh.internal.controlplane.core.service.rules.Preferences;
+import io.rankmesh.internal.controlplane.core.service.rules.Purpose;
+import io.rankmesh.internal.controlplane.core.service.rules.Rules;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,52 +24,76 @@ import java.util.function.Predicate;
 
 /**
  * Improves the placement of one service. It first takes the replicas of a shard to different zones,
- * and then evens out the numbers of ranks on the hosts: those of the service, and then the totals
- * of all services. {@link WarmMoves} go before those that load from scratch.
+ * and then evens out the {@link Tally} of the hosts. {@link WarmMoves} go before those that load
+ * from scratch.
  *
  * <p>Each step lowers one of these measures, and raises none of the earlier ones. So balancing
  * ends, and finds nothing to do in its own result.
  */
 final class Balancer {
-  private static final Comparator<Host> BY_RANK_COUNT =
-      Comparator.comparingInt(Host::rankCount).thenComparingInt(host -> host.room().rankCount());
-
   private final Service service;
+  private final Purpose purpose;
+  private final Tally tally;
   private final Predicate<ServiceRank> isMovable;
   private final List<Host> receivers;
-  private final Set<ServiceRank> moved = new LinkedHashSet<>();
 
   /** The move of one rank. */
   private record Step(ServiceRank rank, Host from, Host to) {}
 
-  private Balancer(Service service, Predicate<ServiceRank> isMovable, Predicate<Host> mayReceive) {
+  private Balancer(
+      Service service, Purpose purpose, Tally tally, Predicate<ServiceRank> isMovable) {
     this.service = service;
+    this.purpose = purpose;
+    this.tally = tally;
     this.isMovable = isMovable;
-    this.receivers =
-        new ArrayList<>(service.hosts().stream().filter(mayReceive.and(Host::isUsable)).toList());
+    this.receivers = new ArrayList<>(service.hosts().stream().filter(Host::isUsable).toList());
   }
 
-  /** Moves some of the movable ranks to some of the receiving hosts, and returns those ranks. */
-  static Set<ServiceRank> run(
-      Service service, Predicate<ServiceRank> isMovable, Predicate<Host> mayReceive) {
-    Balancer balancer = new Balancer(service, isMovable, mayReceive);
-    if (service.ranks().stream().anyMatch(isMovable)) {
-      balancer.moved.addAll(WarmMoves.plan(service, isMovable, mayReceive));
-      balancer.separateZones(mayReceive);
-      balancer.evenOut();
+  static void plan(Cluster cluster, Purpose purpose) {
+    run(cluster, purpose, rank -> Rules.mayLeave(rank, purpose).isYes());
+  }
+
+  /**
+   * Returns the serving ranks that would move for balance if they did not have to wait, with what
+   * they wait for. Changes nothing.
+   */
+  static Map<ServiceRank, Ruling.Objection> forecast(Cluster cluster) {
+    Map<ServiceRank, Ruling.Objection> waiting = new HashMap<>();
+    for (ServiceRank rank : cluster.ranks().filter(ServiceRank::servesAtRest).toList()) {
+      if (Rules.mayLeave(rank, Purpose.BALANCE) instanceof Ruling.Wait wait) {
+        waiting.put(rank, wait);
+      }
     }
-    return balancer.moved;
+    if (waiting.isEmpty()) {
+      return waiting;
+    }
+    return cluster
+        .journal()
+        .query(() -> {
+          run(cluster, Purpose.BALANCE, rank -> !Rules.mayLeave(rank, Purpose.BALANCE).isRefusal());
+          waiting.keySet().removeIf(ServiceRank::servesAtRest);
+          return waiting;
+        });
   }
 
-  private void separateZones(Predicate<Host> mayReceive) {
-    List<Host> fullestFirst = service.hosts().stream().sorted(BY_RANK_COUNT.reversed()).toList();
-    for (Host from : fullestFirst) {
-      for (ServiceRank rank : movableOn(from)) {
-        int shared = Preferences.replicasInZone(rank, from);
-        if (shared > 0
-            && rank.tryToPlace(
-                to -> Preferences.replicasInZone(rank, to) < shared && mayReceive.test(to))) {
-          moved.add(rank);
+  private static void run(Cluster cluster, Purpose purpose, Predicate<ServiceRank> isMovable) {
+    Tally tally = new Tally(cluster);
+    for (Service service : cluster.services()) {
+      if (service.ranks().stream().anyMatch(isMovable)) {
+        WarmMoves.plan(service, purpose, tally, isMovable);
+        Balancer balancer = new Balancer(service, purpose, tally, isMovable);
+        balancer.separateZones();
+        balancer.evenOut();
+      }
+    }
+  }
+
+  private void separateZones() {
+    for (Host from : service.hosts().stream().sorted(tally.donorOrder().reversed()).toList()) {
+      for (ServiceRank rank : List.copyOf(from.ranks())) {
+        if (rank.replicasInZoneOf(from) > 0 && isMovable.test(rank)) {
+          Preferences.moveToBest(
+              rank, receivers.stream().filter(rank::gainsZoneOn).toList(), purpose);
         }
       }
     }
@@ -70,13 +102,13 @@ final class Balancer {
   private void evenOut() {
     Set<Host> donors = new LinkedHashSet<>(service.hosts());
     while (!donors.isEmpty()) {
-      Host fullest = Collections.max(donors, BY_RANK_COUNT);
+      Host fullest = Collections.max(donors, tally.donorOrder());
       Map<Host, Step> reached = new HashMap<>();
       Optional<Host> end = findPath(fullest, reached);
       if (end.isEmpty()) {
         donors.removeAll(reached.keySet()); // none has more ranks, or reaches other hosts
       }
-      if (end.isEmpty() || !follow(reached, end.get())) {
+      if (end.isEmpty() || !service.cluster().journal().attempt(() -> follow(reached, end.get()))) {
         donors.remove(fullest);
       }
     }
@@ -89,19 +121,19 @@ final class Balancer {
    * @param reached receives the last step to each host that the search has reached
    */
   private Optional<Host> findPath(Host start, Map<Host, Step> reached) {
-    receivers.sort(BY_RANK_COUNT);
-    if (receivers.isEmpty() || !isEmptier(receivers.get(0), start)) {
+    receivers.sort(tally.receiverOrder());
+    if (receivers.isEmpty() || !tally.evensOut(start, receivers.getFirst())) {
       return Optional.empty();
     }
     for (Deque<Host> queue = new ArrayDeque<>(List.of(start)); !queue.isEmpty(); ) {
       Host from = queue.remove();
-      List<ServiceRank> ranks = movableOn(from);
+      List<ServiceRank> ranks = cheapestFirst(from);
       for (Host to : ranks.isEmpty() ? List.<Host>of() : receivers) {
         Optional<ServiceRank> rank =
-            to.equals(start) || reached.containsKey(to) ? Optional.empty() : first(ranks, from, to);
+            to.equals(start) || reached.containsKey(to) ? Optional.empty() : first(ranks, to);
         if (rank.isPresent()) {
           reached.put(to, new Step(rank.get(), from, to));
-          if (isEmptier(to, start)) {
+          if (tally.evensOut(start, to)) {
             return Optional.of(to);
           }
           queue.add(to);
@@ -111,60 +143,28 @@ final class Balancer {
     return Optional.empty();
   }
 
-  /** Returns whether the balance gains if a host gets one rank of another. */
-  private static boolean isEmptier(Host host, Host other) {
-    int gap = other.rankCount() - host.rankCount();
-    return gap > 1 || (gap == 1 && other.room().rankCount() - host.room().rankCount() > 1);
-  }
-
-  /** Makes the moves of a path, from its end. Makes none if one of them rules out another. */
+  /** Makes the moves of a path, from its end. Returns false if one of them rules out another. */
   private boolean follow(Map<Host, Step> reached, Host end) {
-    List<Step> made = new ArrayList<>();
     for (Step step = reached.get(end); step != null; step = reached.get(step.from)) {
-      if (!mayMove(step.rank, step.from, step.to)) {
-        made.forEach(it -> it.rank.decide(Decision.on(it.from)));
+      if (!Rules.mayTake(step.rank, step.to, purpose).isYes()) {
         return false;
       }
       step.rank.decide(Decision.on(step.to));
-      made.add(step);
     }
-    made.forEach(step -> moved.add(step.rank));
     return true;
   }
 
-  private static Optional<ServiceRank> first(List<ServiceRank> ranks, Host from, Host to) {
+  private Optional<ServiceRank> first(List<ServiceRank> ranks, Host to) {
     for (ServiceRank rank : ranks) {
-      if (mayMove(rank, from, to)) {
+      if (Rules.mayTake(rank, to, purpose).isYes()) {
         return Optional.of(rank);
       }
     }
     return Optional.empty();
   }
 
-  /**
-   * Returns whether a rank may move for balance. One that does not serve yet never goes from a host
-   * that has its files to one that lacks them, because it would then load from scratch.
-   */
-  static boolean mayMove(ServiceRank rank, Host from, Host to) {
-    return (rank.isServing() || to.hasFilesOf(rank) || !from.hasFilesOf(rank))
-        && Preferences.replicasInZone(rank, to) <= Preferences.replicasInZone(rank, from)
-        && !mayBeInVain(rank, from, to)
-        && Rules.check(rank, to).isYes();
-  }
-
-  /**
-   * While an update pauses, the next node would often undo a move, at the cost of another load. So
-   * a move must then mend more than a slight imbalance.
-   */
-  private static boolean mayBeInVain(ServiceRank rank, Host from, Host to) {
-    return rank.service().cluster().isUpdatePaused()
-        && rank.isServing()
-        && to.rankCount() > 0
-        && from.rankCount() <= rank.service().share() + 1;
-  }
-
   /** Returns the movable ranks of a host, beginning with those whose move costs no further load. */
-  private List<ServiceRank> movableOn(Host host) {
+  private List<ServiceRank> cheapestFirst(Host host) {
     return host.ranks().stream()
         .filter(isMovable)
         .sorted(Comparator.comparing(ServiceRank::isAtRest).thenComparingInt(ServiceRank::number))

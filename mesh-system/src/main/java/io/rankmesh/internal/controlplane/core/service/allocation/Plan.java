@@ -1,10 +1,15 @@
 package io.rankmesh.internal.controlplane.core.service.allocation;
 
+import io.rankmesh.internal.controlplane.core.service.model.Phase;
+import io.rankmesh.internal.controlplane.core.service.model.Ruling;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.service.ServiceNode;
-import io.rankmesh.service.WaitReason;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * What should happen to one service now. Ranks are given by their numbers.
@@ -20,11 +25,28 @@ import java.util.Set;
  * @param obsolete the shards whose files each host should delete
  */
 public record Plan(
-    Map<Integer, WaitReason> cancelled,
-    Map<Integer, HostNode> placed,
+    Map<Integer, Ruling> cancelled,
+    Map<Integer, Place> placed,
     Set<Integer> preempted,
     Set<Integer> suspended,
     Map<Integer, Ruling.Objection> obstacles,
     Set<Integer> urgent,
     Map<HostNode, ServiceNode> nodes,
-    Map<HostNode, Set<Integer>> obsolete) {}
+    Map<HostNode, Set<Integer>> obsolete) {
+
+  /** The next host of a rank, and the phase that has chosen it. */
+  public record Place(HostNode host, Phase phase) {}
+
+  /** Returns a plan that has nothing else yet, for the allocator to fill. */
+  static Plan deleting(Map<HostNode, Set<Integer>> obsolete) {
+    return new Plan(
+        new TreeMap<>(),
+        new TreeMap<>(),
+        new TreeSet<>(),
+        new TreeSet<>(),
+        new TreeMap<>(),
+        new HashSet<>(),
+        new LinkedHashMap<>(),
+        obsolete);
+  }
+}

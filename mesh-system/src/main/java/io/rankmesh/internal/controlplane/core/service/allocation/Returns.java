@@ -1,6 +1,12 @@
 package io.rankmesh.internal.controlplane.core.service.allocation;
 
-import io.rankmesh.internal.controlplane.core.service.allocation.ServiceRank.Decision;
+import io.rankmesh.internal.controlplane.core.service.model.Decision;
+import io.rankmesh.internal.controlplane.core.service.model.Host;
+import io.rankmesh.internal.controlplane.core.service.model.Service;
+import io.rankmesh.internal.controlplane.core.service.model.ServiceRank;
+import io.rankmesh.internal.controlplane.core.service.rules.Preferences;
+import io.rankmesh.internal.controlplane.core.service.rules.Purpose;
+import io.rankmesh.internal.controlplane.core.service.rules.Rules;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.IntSummaryStatistics;
@@ -12,8 +18,9 @@ import java.util.Set;
  * Decides which replicas wait for their node to return, instead of loading elsewhere.
  *
  * <p>Nodes have no lasting names, so a node that returns is recognized by its files: each host that
- * lacks ranks is matched with the absence that its files fit best. The ranks whose files it has
- * stop waiting. So do the others of that absence, if nothing suggests that the host is another
+ * lacks ranks is matched with the absence that its files fit best. The ranks whose files it has go
+ * there, even if another replica has come into that zone, because that one can then move to its own
+ * files. The others of that absence stop waiting too, if nothing suggests that the host is another
  * node.
  */
 final class Returns {
@@ -32,6 +39,9 @@ final class Returns {
       if (!matchedHosts.contains(match.host) && matchedAbsences.add(match.ranks)) {
         matchedHosts.add(match.host);
         match.released.forEach(waiting::remove);
+        for (ServiceRank rank : match.stored) {
+          Preferences.moveToBest(rank, List.of(match.host), Purpose.START);
+        }
       }
     }
     waiting.stream()
@@ -49,34 +59,38 @@ final class Returns {
     List<Host> lackingRanks =
         usable.stream()
             .filter(host ->
-                host.rankCount() < (host.isReady() ? (int) counts.getAverage() : service.share()))
+                host.rankCount()
+                    < (host.report().isReady() ? (int) counts.getAverage() : service.share()))
             .toList();
     return absences.stream()
         .flatMap(ranks -> lackingRanks.stream().map(host -> Match.of(ranks, host)))
         .filter(match -> !match.released.isEmpty())
         .sorted(
-            Comparator.comparingInt((Match match) -> -match.files)
-                .thenComparingInt(match -> match.files == 0 ? 0 : match.ranks.size()))
+            Comparator.comparingInt((Match match) -> -match.stored.size())
+                .thenComparingInt(match -> match.stored.isEmpty() ? 0 : match.ranks.size()))
         .toList();
   }
 
   /**
    * The ranks of an absent node, and a host that may be that node.
    *
-   * @param files for how many of the ranks the host has files
+   * @param stored the ranks whose files the host has
    * @param released the ranks that stop waiting
    */
-  private record Match(List<ServiceRank> ranks, Host host, int files, List<ServiceRank> released) {
+  private record Match(
+      List<ServiceRank> ranks, Host host, List<ServiceRank> stored, List<ServiceRank> released) {
     static Match of(List<ServiceRank> ranks, Host host) {
       List<ServiceRank> stored =
           ranks.stream()
-              .filter(
-                  rank -> host.hasFilesOf(rank) && !(Rules.check(rank, host) instanceof Ruling.No))
+              .filter(rank ->
+                  host.hasFilesOf(rank.shard())
+                      && !Rules.mayTake(rank, host, Purpose.START).isRefusal())
               .toList();
       boolean hasNothingElse =
           host.ranks().isEmpty() && host.report().localShards().size() == stored.size();
-      boolean isSuccessor = hasNothingElse && !host.isReady() && !host.service().mayLoseNode();
-      return new Match(ranks, host, stored.size(), isSuccessor ? ranks : stored);
+      boolean isSuccessor =
+          hasNothingElse && !host.report().isReady() && !host.service().mayLoseNode();
+      return new Match(ranks, host, stored, isSuccessor ? ranks : stored);
     }
   }
 }

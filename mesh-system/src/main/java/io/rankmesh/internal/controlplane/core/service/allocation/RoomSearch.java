@@ -2,11 +2,18 @@ package io.rankmesh.internal.controlplane.core.service.allocation;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rankmesh.internal.controlplane.core.service.allocation.ServiceRank.Decision;
-import java.util.ArrayDeque;
+import io.rankmesh.internal.controlplane.core.service.model.Cluster;
+import io.rankmesh.internal.controlplane.core.service.model.Decision;
+import io.rankmesh.internal.controlplane.core.service.model.Host;
+import io.rankmesh.internal.controlplane.core.service.model.Journal;
+import io.rankmesh.internal.controlplane.core.service.model.Room;
+import io.rankmesh.internal.controlplane.core.service.model.Service;
+import io.rankmesh.internal.controlplane.core.service.model.ServiceRank;
+import io.rankmesh.internal.controlplane.core.service.rules.Preferences;
+import io.rankmesh.internal.controlplane.core.service.rules.Purpose;
+import io.rankmesh.internal.controlplane.core.service.rules.Rules;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -14,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -25,26 +33,25 @@ import java.util.function.Predicate;
  * of bin packing, in which it can miss a tight fit.
  */
 final class RoomSearch {
+
   /** What the search may do to other ranks, from the least harm to the most. */
   private enum Means {
     /** Choose other hosts for ranks that this plan has only just placed. */
     REVISE,
     MOVE,
-    /** Stop a replica of a shard that has at least two more than the one that needs room. */
     PREEMPT
   }
 
   /** Searches of one kind fail on the same hosts. */
-  private record Kind(Service service, int placedReplicas, Means means) {}
+  private record Kind(Service service, int placedReplicas, boolean isBroken, Means means) {}
 
   private final Cluster cluster;
+  private final Journal journal;
   private final boolean hasSeveralSizes;
+  private final int mostReplicas;
 
   /** The hosts on which searches have failed to make room. */
   private final Map<Kind, Set<Host>> deadEnds = new HashMap<>();
-
-  /** The earlier decisions that the current search has replaced, to undo a failed attempt. */
-  private final Deque<Runnable> undo = new ArrayDeque<>();
 
   /** The nodes from which the current search is taking ranks. */
   private final Set<Room> clearing = new LinkedHashSet<>();
@@ -58,38 +65,47 @@ final class RoomSearch {
   /** The hosts of each service that had room for a rank when the current search began. */
   private final Map<Service, List<Host>> spare = new HashMap<>();
 
-  /** How many replicas the shard already has for which the current search is making room. */
-  private int placedReplicas;
+  /**
+   * One attempt to make room.
+   *
+   * @param homeless the rank for whose sake all others give way
+   * @param visited the hosts that this attempt need not try again
+   */
+  private record Search(ServiceRank homeless, Means means, Set<Host> visited) {
+    Purpose purposeOf(ServiceRank rank) {
+      return rank.equals(homeless) ? Purpose.START : Purpose.MAKE_ROOM;
+    }
+  }
 
   RoomSearch(Cluster cluster) {
     this.cluster = cluster;
+    this.journal = cluster.journal();
     this.hasSeveralSizes =
-        cluster.services().stream()
-                .flatMap(service -> service.hosts().stream())
-                .map(Host::rankBytes)
+        cluster
+                .hosts()
+                .map(host -> host.report().rankBytes())
                 .filter(bytes -> bytes > 0)
                 .distinct()
                 .count()
             > 1;
+    this.mostReplicas =
+        cluster.ranks().mapToInt(rank -> rank.shard().replicas().size()).max().orElse(0);
   }
 
   /**
    * Gives a place to a rank that has none. Returns false, and changes nothing, if there is none.
    */
   boolean place(ServiceRank rank) {
-    undo.clear();
-    if (placeInFreeRoom(rank, rank.service().hosts())) {
+    if (placeInFreeRoom(rank, rank.service().hosts(), Purpose.START)) {
       return true;
     }
-    placedReplicas = rank.placedReplicas();
     cluster.services().forEach(service -> spare.put(service, hostsWithRoom(service)));
     for (Means means : Means.values()) {
-      Set<Host> visited =
-          deadEnds.computeIfAbsent(
-              new Kind(rank.service(), placedReplicas, means), first -> new HashSet<>());
-      if (visited.size() < rank.service().hosts().size() && mayHelp(means)) {
+      Kind kind = new Kind(rank.service(), rank.placedReplicas(), rank.shard().isBroken(), means);
+      Set<Host> visited = deadEnds.computeIfAbsent(kind, first -> new HashSet<>());
+      if (visited.size() < rank.service().hosts().size() && mayHelp(kind)) {
         Set<Host> before = Set.copyOf(visited);
-        if (displaceOthers(rank, means, visited)) {
+        if (displaceOthers(rank, new Search(rank, means, visited))) {
           visited.retainAll(before);
           return true;
         }
@@ -99,19 +115,19 @@ final class RoomSearch {
   }
 
   /** Rules out the means that can't help, which keeps a plan for a full cluster quick. */
-  private boolean mayHelp(Means means) {
+  private boolean mayHelp(Kind kind) {
     boolean isAnyRoomFree = spare.values().stream().anyMatch(hosts -> !hosts.isEmpty());
-    return switch (means) {
+    return switch (kind.means) {
       case REVISE -> isAnyRoomFree || hasSeveralSizes;
       case MOVE -> isAnyRoomFree;
-      case PREEMPT ->
-          cluster.services().stream()
-              .anyMatch(service -> service.layout().replicaCount() > placedReplicas + 1);
+      case PREEMPT -> mostReplicas > kind.placedReplicas + 1;
     };
   }
 
   private static List<Host> hostsWithRoom(Service service) {
-    return service.hosts().stream().filter(RoomSearch::hasRoom).toList();
+    return service.hosts().stream()
+        .filter(host -> host.isUsable() && host.report().rankBytes() <= host.room().freeBytes())
+        .toList();
   }
 
   /** Returns the hosts that may have room now, including what a larger rank has just left. */
@@ -123,57 +139,76 @@ final class RoomSearch {
     return hosts;
   }
 
-  private static boolean hasRoom(Host host) {
-    Room room = host.room();
-    return host.isUsable() && room.plannedBytes() + host.rankBytes() <= room.capacityBytes();
-  }
-
   /**
    * Places a rank on a host that has room, or else on one that will when others have left. It does
    * not wait for a rank that it is making room for, because each would wait for the other.
    */
-  private boolean placeInFreeRoom(ServiceRank rank, List<Host> hosts) {
-    Optional<Host> host = Preferences.best(rank, hosts, it -> Rules.check(rank, it).isYes());
-    if (host.isPresent()) {
-      decide(rank, Decision.on(host.get()));
+  private boolean placeInFreeRoom(ServiceRank rank, List<Host> hosts, Purpose purpose) {
+    if (Preferences.moveToBest(rank, hosts, purpose)) {
       return true;
     }
-    host =
+    Optional<Host> host =
         Preferences.best(
             rank,
             hosts,
             it ->
-                Rules.check(rank, it).equals(RoomRule.FREEING_ROOM)
+                Rules.mayTake(rank, it, purpose).equals(Rules.FREEING_ROOM)
                     && !clearing.contains(it.room()));
-    host.ifPresent(it -> decide(rank, Decision.on(it).after(RoomRule.FREEING_ROOM)));
+    host.ifPresent(it -> rank.decide(Decision.on(it).after(Rules.FREEING_ROOM)));
     return host.isPresent();
   }
 
   /** Tries all full hosts with a single step before any with a chain, which keeps chains short. */
-  private boolean displaceOthers(ServiceRank rank, Means means, Set<Host> visited) {
+  private boolean displaceOthers(ServiceRank rank, Search search) {
     List<Host> full =
         rank.service().hosts().stream()
             .filter(host ->
-                !visited.contains(host)
+                !search.visited.contains(host)
                     && !clearing.contains(host.room())
-                    && Rules.lacksOnlyRoom(rank, host))
+                    && Rules.lacksOnlyRoom(rank, host, search.purposeOf(rank)))
             .sorted(Preferences.bestFirst(rank))
             .toList();
-    visited.addAll(full);
-    Predicate<ServiceRank> inOneStep =
-        other ->
-            placeInFreeRoom(other, spareHosts(other.service()))
-                || (means == Means.PREEMPT && preempt(other));
+    search.visited.addAll(full);
+    Predicate<ServiceRank> inOneStep = other -> relocate(other) || preempt(other, search);
     Predicate<ServiceRank> inChain =
-        inOneStep.or(other -> mayFollowLink() && displaceOthers(other, means, visited));
-    if (full.stream().anyMatch(host -> squeezeIn(rank, host, means, inOneStep))
-        || full.stream().anyMatch(host -> squeezeIn(rank, host, means, inChain))) {
-      return true;
+        inOneStep.or(other -> mayFollowLink() && passOn(other, search));
+    for (Predicate<ServiceRank> remove : List.of(inOneStep, inChain)) {
+      for (Host host : full) {
+        if (journal.attempt(() -> squeezeIn(rank, host, search, remove))) {
+          return true;
+        }
+      }
     }
     if (hasSeveralSizes && !clearing.isEmpty() && linksLeft > 0) {
-      full.forEach(visited::remove);
+      full.forEach(search.visited::remove);
     }
     return false;
+  }
+
+  private boolean relocate(ServiceRank rank) {
+    return takeOff(
+        rank, () -> placeInFreeRoom(rank, spareHosts(rank.service()), Purpose.MAKE_ROOM));
+  }
+
+  private boolean passOn(ServiceRank rank, Search search) {
+    return takeOff(rank, () -> displaceOthers(rank, search));
+  }
+
+  private boolean takeOff(ServiceRank rank, BooleanSupplier placeElsewhere) {
+    return journal.attempt(() -> {
+      rank.decide(Decision.NONE);
+      return placeElsewhere.getAsBoolean();
+    });
+  }
+
+  private static boolean preempt(ServiceRank rank, Search search) {
+    boolean isAllowed =
+        search.means == Means.PREEMPT
+            && Rules.mayDisplace(search.homeless, rank, Purpose.PREEMPT).isYes();
+    if (isAllowed) {
+      rank.decide(Decision.PREEMPTED);
+    }
+    return isAllowed;
   }
 
   private boolean mayFollowLink() {
@@ -181,71 +216,39 @@ final class RoomSearch {
   }
 
   /**
-   * Puts a rank on a full host, and takes others off until it fits.
+   * Puts a rank on a full host, and takes others off. Returns whether it then fits.
    *
-   * @param relocate finds another place for a rank that was taken off, or returns false
+   * @param remove takes a rank off the host, or returns false and changes nothing
    */
   private boolean squeezeIn(
-      ServiceRank rank, Host host, Means means, Predicate<ServiceRank> relocate) {
+      ServiceRank rank, Host host, Search search, Predicate<ServiceRank> remove) {
     Room room = host.room();
-    List<ServiceRank> others = candidates(room, means);
-    int before = undo.size();
-    decide(rank, Decision.on(host));
+    List<ServiceRank> others = candidates(room, search);
+    rank.decide(Decision.on(host));
     clearing.add(room);
-    for (ServiceRank other : others) {
-      if (room.plannedBytes() > room.capacityBytes()) {
-        int beforeOther = undo.size();
-        decide(other, Decision.NONE);
-        if (!relocate.test(other)) {
-          undoTo(beforeOther);
-        }
-      }
-    }
+    boolean fits = others.stream().anyMatch(other -> remove.test(other) && room.freeBytes() >= 0);
     clearing.remove(room);
-    if (room.plannedBytes() > room.capacityBytes()) {
-      undoTo(before);
-      return false;
-    }
     if (room.peakBytes() > room.capacityBytes() && !host.holds(rank)) {
-      decide(rank, rank.decision().after(RoomRule.FREEING_ROOM));
+      rank.decide(rank.decision().after(Rules.FREEING_ROOM));
     }
-    return true;
+    return fits;
   }
 
   /** Returns the ranks that may leave a node, beginning with those that have the least to lose. */
-  private static List<ServiceRank> candidates(Room room, Means means) {
+  private static List<ServiceRank> candidates(Room room, Search search) {
     return room.hosts().stream()
-        .filter(host -> host.rankBytes() > 0)
-        .sorted(Comparator.comparingLong(Host::rankBytes).reversed())
         .flatMap(host -> host.ranks().stream())
-        .filter(rank -> rank.isJustPlaced() || (means != Means.REVISE && rank.isAtRest()))
-        .sorted(Comparator.comparing(ServiceRank::isAtRest).thenComparing(ServiceRank::state))
+        .filter(rank -> search.means != Means.REVISE || rank.isJustPlaced())
+        .filter(rank -> bytes(rank) > 0)
+        .filter(rank -> Rules.mayDisplace(search.homeless, rank, Purpose.MAKE_ROOM).isYes())
+        .sorted(
+            Comparator.comparing(ServiceRank::isAtRest)
+                .thenComparing(ServiceRank::state)
+                .thenComparingLong(rank -> -bytes(rank)))
         .toList();
   }
 
-  private boolean preempt(ServiceRank rank) {
-    boolean isCovered =
-        !rank.isServing() || rank.otherReplicas().stream().anyMatch(ServiceRank::servesAtRest);
-    if (isSurplus(rank) && isCovered && rank.hasMember() && rank.host().isUsable()) {
-      decide(rank, Decision.PREEMPTED);
-      return true;
-    }
-    return false;
-  }
-
-  private boolean isSurplus(ServiceRank rank) {
-    return rank.placedReplicas() > placedReplicas;
-  }
-
-  private void decide(ServiceRank rank, Decision next) {
-    Decision before = rank.decision();
-    undo.push(() -> rank.decide(before));
-    rank.decide(next);
-  }
-
-  private void undoTo(int size) {
-    while (undo.size() > size) {
-      undo.pop().run();
-    }
+  private static long bytes(ServiceRank rank) {
+    return rank.plannedHost().bytesOf(rank);
   }
 }

@@ -1,8 +1,12 @@
 package io.rankmesh.internal.controlplane.core.service.allocation;
 
-import static java.util.Objects.requireNonNull;
-
-import io.rankmesh.internal.controlplane.core.service.allocation.ServiceRank.Decision;
+import io.rankmesh.internal.controlplane.core.service.model.Decision;
+import io.rankmesh.internal.controlplane.core.service.model.Host;
+import io.rankmesh.internal.controlplane.core.service.model.Service;
+import io.rankmesh.internal.controlplane.core.service.model.ServiceRank;
+import io.rankmesh.internal.controlplane.core.service.model.Shard;
+import io.rankmesh.internal.controlplane.core.service.rules.Purpose;
+import io.rankmesh.internal.controlplane.core.service.rules.Rules;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -12,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -24,38 +29,41 @@ import java.util.function.Predicate;
  */
 final class WarmMoves {
   private final Service service;
+  private final Purpose purpose;
+  private final Tally tally;
   private final Predicate<ServiceRank> isMovable;
 
   /** The hosts from which ranks have been taken. */
   private final Map<ServiceRank, Host> origins = new LinkedHashMap<>();
 
-  private WarmMoves(Service service, Predicate<ServiceRank> isMovable) {
+  private WarmMoves(
+      Service service, Purpose purpose, Tally tally, Predicate<ServiceRank> isMovable) {
     this.service = service;
+    this.purpose = purpose;
+    this.tally = tally;
     this.isMovable = isMovable;
   }
 
-  /** Moves ranks from full hosts to emptier ones that have their files, and returns those ranks. */
-  static Set<ServiceRank> plan(
-      Service service, Predicate<ServiceRank> isMovable, Predicate<Host> mayReceive) {
-    WarmMoves moves = new WarmMoves(service, isMovable);
-    if (!service.storedShards().isEmpty()) {
-      moves.fill(mayReceive);
+  /** Moves ranks from full hosts to emptier ones that have their files. */
+  static void plan(
+      Service service, Purpose purpose, Tally tally, Predicate<ServiceRank> isMovable) {
+    if (service.hasStoredShards()) {
+      new WarmMoves(service, purpose, tally, isMovable).fill();
     }
-    return moves.origins.keySet();
   }
 
   /** Gives one rank at a time to the emptiest host, until no host can get a further one. */
-  private void fill(Predicate<Host> mayReceive) {
-    List<Host> usable = service.hosts().stream().filter(Host::isUsable).toList();
-    IntSummaryStatistics counts = usable.stream().mapToInt(Host::rankCount).summaryStatistics();
-    List<Host> receivers = new ArrayList<>(usable.stream().filter(mayReceive).toList());
+  private void fill() {
+    List<Host> receivers =
+        new ArrayList<>(service.hosts().stream().filter(Host::isUsable).toList());
+    IntSummaryStatistics counts = receivers.stream().mapToInt(tally::least).summaryStatistics();
     while (!receivers.isEmpty()) {
-      Host emptiest = Collections.min(receivers, Comparator.comparingInt(Host::rankCount));
-      int donorCount = Math.max((int) counts.getAverage() + 1, emptiest.rankCount() + 2);
+      Host emptiest = Collections.min(receivers, Comparator.comparingInt(tally::most));
+      int donorCount = Math.max((int) counts.getAverage() + 1, tally.most(emptiest) + 2);
       if (donorCount > counts.getMax()) {
         return;
-      } else if (emptiest.report().localShards().stream()
-          .sorted()
+      } else if (emptiest
+          .storedShards()
           .noneMatch(shard -> bring(shard, emptiest, donorCount, new HashSet<>()))) {
         receivers.remove(emptiest);
       }
@@ -69,26 +77,20 @@ final class WarmMoves {
    * @param donorCount the fewest ranks with which a host can spare one
    * @param visited the hosts that this search has already tried to take a rank from
    */
-  private boolean bring(int shard, Host to, int donorCount, Set<Host> visited) {
+  private boolean bring(Shard shard, Host to, int donorCount, Set<Host> visited) {
     List<ServiceRank> replicas =
-        service
-            .replicasOf(shard)
-            .filter(rank -> rank.isPlaced() && isMovable.test(rank) && !origins.containsKey(rank))
-            .sorted(Comparator.comparingInt(rank -> -hostOf(rank).rankCount()))
+        shard.replicas().stream()
+            .filter(rank -> isMovable.test(rank) && !origins.containsKey(rank))
+            .sorted(Comparator.comparingInt(rank -> -tally.least(rank.plannedHost())))
             .toList();
     for (ServiceRank rank : replicas) {
-      Host from = hostOf(rank);
-      boolean canSpare = from.rankCount() >= donorCount;
-      if (!from.equals(to)
-          && !to.hasFailed(rank)
-          && Balancer.mayMove(rank, from, to)
-          && visited.add(from)) {
-        rank.decide(Decision.on(to));
-        if (canSpare || takeBack(from, donorCount, visited)) {
-          origins.put(rank, from);
-          return true;
-        }
-        rank.decide(Decision.on(from));
+      Host from = rank.plannedHost();
+      boolean canSpare = tally.least(from) >= donorCount;
+      if (mayTake(rank, to)
+          && visited.add(from)
+          && moveIf(rank, to, () -> canSpare || takeBack(from, donorCount, visited))) {
+        origins.put(rank, from);
+        return true;
       }
     }
     return false;
@@ -97,20 +99,29 @@ final class WarmMoves {
   /** Returns a rank to the host that has given it up, if another replica can move in its place. */
   private boolean takeBack(Host donor, int donorCount, Set<Host> visited) {
     for (ServiceRank given : List.copyOf(origins.keySet())) {
-      Host receiver = hostOf(given);
-      if (donor.equals(origins.get(given)) && Balancer.mayMove(given, receiver, donor)) {
-        given.decide(Decision.on(donor));
-        if (bring(given.shard(), receiver, donorCount, visited)) {
-          origins.remove(given);
-          return true;
-        }
-        given.decide(Decision.on(receiver));
+      Host receiver = given.plannedHost();
+      if (donor.equals(origins.get(given))
+          && mayTake(given, donor)
+          && moveIf(given, donor, () -> bring(given.shard(), receiver, donorCount, visited))) {
+        origins.remove(given);
+        return true;
       }
     }
     return false;
   }
 
-  private static Host hostOf(ServiceRank rank) {
-    return requireNonNull(rank.decision().host());
+  private boolean mayTake(ServiceRank rank, Host to) {
+    return !rank.isPlannedOn(to) && Rules.mayTake(rank, to, purpose).isYes();
+  }
+
+  /** Moves a rank, and undoes that unless the rest of the path succeeds. */
+  private boolean moveIf(ServiceRank rank, Host to, BooleanSupplier rest) {
+    return service
+        .cluster()
+        .journal()
+        .attempt(() -> {
+          rank.decide(Decision.on(to));
+          return rest.getAsBoolean();
+        });
   }
 }

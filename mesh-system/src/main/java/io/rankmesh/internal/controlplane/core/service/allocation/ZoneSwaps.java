@@ -1,53 +1,52 @@
 package io.rankmesh.internal.controlplane.core.service.allocation;
 
-import static java.util.Objects.requireNonNull;
-
-import io.rankmesh.internal.controlplane.core.service.allocation.ServiceRank.Decision;
+import io.rankmesh.internal.controlplane.core.service.model.Decision;
+import io.rankmesh.internal.controlplane.core.service.model.Host;
+import io.rankmesh.internal.controlplane.core.service.model.Journal;
+import io.rankmesh.internal.controlplane.core.service.model.Service;
+import io.rankmesh.internal.controlplane.core.service.model.ServiceRank;
+import io.rankmesh.internal.controlplane.core.service.rules.Preferences;
+import io.rankmesh.internal.controlplane.core.service.rules.Purpose;
+import io.rankmesh.internal.controlplane.core.service.rules.Rules;
+import java.util.List;
 
 /**
  * Ranks are placed one by one, so the last free room of a tight cluster may be in the zone of
- * another replica. Such a rank swaps hosts with another that the same plan has placed, which costs
- * no load.
+ * another replica. Such a rank swaps hosts with another that has just been placed, which costs no
+ * load.
  */
 final class ZoneSwaps {
+
   private ZoneSwaps() {}
 
   static void plan(Service service) {
-    service.ranks().stream().filter(ZoneSwaps::maySwap).forEach(ZoneSwaps::swapIfBetter);
+    for (ServiceRank rank : service.ranks()) {
+      if (rank.isJustPlaced() && rank.replicasInZoneOf(rank.plannedHost()) > 0 && maySwap(rank)) {
+        swapIfBetter(rank, rank.plannedHost());
+      }
+    }
   }
 
   private static boolean maySwap(ServiceRank rank) {
-    return rank.isJustPlaced()
-        && rank.decision().obstacle().isEmpty()
-        && !rank.isPlannedOn(rank.host());
+    return Rules.mayLeave(rank, Purpose.SWAP).isYes();
   }
 
-  private static void swapIfBetter(ServiceRank rank) {
-    Host from = requireNonNull(rank.decision().host());
-    int shared = Preferences.replicasInZone(rank, from);
-    if (shared == 0) {
-      return;
-    }
-    for (Host to : rank.service().hosts()) {
-      if (Preferences.replicasInZone(rank, to) < shared && !to.isDoubtfulFor(rank)) {
-        for (ServiceRank other : to.ranks().stream().filter(ZoneSwaps::maySwap).toList()) {
-          if (Preferences.replicasInZone(other, from) <= Preferences.replicasInZone(other, to)
-              && !from.isDoubtfulFor(other)
-              && swap(rank, from, other, to)) {
-            return;
-          }
+  private static void swapIfBetter(ServiceRank rank, Host from) {
+    Journal journal = rank.service().cluster().journal();
+    for (Host to : rank.service().hosts().stream().filter(rank::gainsZoneOn).toList()) {
+      for (ServiceRank other : to.ranks().stream().filter(ZoneSwaps::maySwap).toList()) {
+        if (other.replicasInZoneOf(from) <= other.replicasInZoneOf(to)
+            && journal.attempt(() -> swap(rank, from, other, to))) {
+          return;
         }
       }
     }
   }
 
-  /** Returns false, and changes nothing, if the rules forbid the swap. */
   private static boolean swap(ServiceRank rank, Host from, ServiceRank other, Host to) {
     rank.decide(Decision.NONE);
     other.decide(Decision.NONE);
-    boolean isAllowed = Rules.check(rank, to).isYes() && Rules.check(other, from).isYes();
-    rank.decide(Decision.on(isAllowed ? to : from));
-    other.decide(Decision.on(isAllowed ? from : to));
-    return isAllowed;
+    return Preferences.moveToBest(rank, List.of(to), Purpose.SWAP)
+        && Preferences.moveToBest(other, List.of(from), Purpose.SWAP);
   }
 }

@@ -4,25 +4,19 @@
  * into a {@code Plan} for each service. It keeps nothing between two calls, reads no clock, and
  * knows nothing of how a plan is carried out.
  *
- * <p>Read the classes in this order:
+ * <p>To predict a plan, read in this order:
  *
  * <ol>
- *   <li>{@code Rules} lists what decides whether a host may take a rank, and {@code Preferences}
- *       which of those hosts is best.
- *   <li>{@code Cluster}, {@code Service}, {@code Host}, {@code Room} and {@code ServiceRank} are
- *       what they look at: the snapshot, together with the decisions so far.
- *   <li>{@code Allocator} has the steps of a plan. It leaves the harder ones to {@code Returns},
- *       {@code RoomSearch}, {@code ZoneSwaps}, {@code Trials}, {@code Balancer}, {@code WarmMoves},
- *       {@code Readiness} and {@code Cleanup}.
+ *   <li>{@code model.NodeState} and {@code model.RolloutState}, and the two tables in {@code
+ *       rollout.Rollout} that lead to them.
+ *   <li>{@code model.Phase}, and {@code Allocator}, which runs the phases.
+ *   <li>{@code rules.Rules}, which says whether a rank may start or move, and {@code
+ *       rules.Preferences}, which says where to.
  * </ol>
  *
- * <p>To add a rule, write a class that implements {@code Rule}, add it to {@code Rules}, and test
- * it in {@code RulesTest}. Every start and move then obeys the rule, and operators see its reason.
- * If no constant of {@link io.rankmesh.service.WaitReason} fits, add one, and list it in the
- * reference of services. That changes the API and the protocol; see CONTRIBUTING.md for both. A
- * rule that needs a setting of a node gets it through {@code HostResources}, as the capacity does.
- *
- * <p>The rules follow Elasticsearch's allocation deciders.
+ * <p>The other classes of this package are the searches of the phases. They propose moves that
+ * serve their goal, and leave every condition on a move to the rules. {@code Cleanup} looks at the
+ * finished plan.
  */
 @InternalApi
 package io.rankmesh.internal.controlplane.core.service.allocation;

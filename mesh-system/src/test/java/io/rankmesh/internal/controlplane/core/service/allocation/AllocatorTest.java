@@ -3,8 +3,10 @@ package io.rankmesh.internal.controlplane.core.service.allocation;
 import static io.rankmesh.internal.controlplane.core.service.allocation.Fleet.INDEX;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.internal.controlplane.core.service.allocation.Snapshot.Availability;
-import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.controlplane.core.service.model.Ruling;
+import io.rankmesh.internal.controlplane.core.service.model.Snapshot.Availability;
+import io.rankmesh.internal.controlplane.core.service.rules.Purpose;
+import io.rankmesh.internal.protocol.service.ServiceReport.FailedStarts;
 import io.rankmesh.service.WaitReason;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -29,7 +32,7 @@ class AllocatorTest {
 
   private String targets() {
     return fleet.plan().placed().values().stream()
-        .map(HostNode::node)
+        .map(place -> place.host().node())
         .collect(Collectors.joining());
   }
 
@@ -40,7 +43,15 @@ class AllocatorTest {
     assertThat(fleet.plan().cancelled()).isEmpty();
 
     fleet.node("b").availability = Availability.UNREACHABLE;
-    assertThat(fleet.plan().cancelled()).containsExactly(Map.entry(0, WaitReason.HOST_UNREACHABLE));
+    assertThat(fleet.plan().cancelled())
+        .containsExactly(Map.entry(0, new Ruling.Wait(WaitReason.HOST_UNREACHABLE)));
+  }
+
+  @Test
+  void aMoveToAHostThatIsSilentSinceATakeoverIsCancelled() {
+    fleet.nodes("ab", 0).index("part=1", 0, "a").moving(0, "b").node("b").hasReported = false;
+
+    assertThat(fleet.plan().cancelled()).containsOnlyKeys(0);
   }
 
   @Test
@@ -220,11 +231,122 @@ class AllocatorTest {
         .chars()
         .forEach(name -> fleet.node("" + (char) name).zone = Optional.of("" + name % 3));
 
-    Map<Integer, HostNode> hosts = fleet.plan().placed();
+    Map<Integer, Plan.Place> hosts = fleet.plan().placed();
 
     assertThat(
             IntStream.range(0, 6)
-                .mapToObj(rank -> List.of(rank / 2, fleet.node(hosts.get(rank).node()).zone)))
+                .mapToObj(
+                    rank -> List.of(rank / 2, fleet.node(hosts.get(rank).host().node()).zone)))
         .doesNotHaveDuplicates();
+  }
+
+  private Map<Integer, String> phases() {
+    Map<Integer, String> phases = new HashMap<>();
+    fleet
+        .plan()
+        .placed()
+        .forEach((rank, place) -> phases.put(rank, place.phase() + " " + place.host().node()));
+    return phases;
+  }
+
+  private static FailedStarts haveFailed(Integer... ranks) {
+    return new FailedStarts(
+        Set.of(ranks), "broken", /* hasCausedOutage= */ false, /* isBackingOff= */ false);
+  }
+
+  @Test
+  void aPlanNamesThePhaseOfEachMove() {
+    fleet.nodes("abcd", 0).index("part=6", 0, "aaaab?").node("b").failing = Set.of(4);
+
+    assertThat(phases())
+        .containsOnly(
+            Map.entry(5, "PLACE c"),
+            Map.entry(4, "RESCUE d"),
+            Map.entry(0, "BALANCE b"),
+            Map.entry(1, "BALANCE b"));
+  }
+
+  @Test
+  @DisplayName("SA-34: no phase undoes a trial, even if the zones would gain")
+  void zonesDoNotUndoTrials() {
+    fleet.nodes("abxy", 0).index("shard=2,replica=2", 0, "abab");
+    Map.of("a", "1", "b", "2", "x", "2", "y", "1")
+        .forEach((node, zone) -> fleet.node(node).zone = Optional.of(zone));
+    List.of("x", "y").forEach(node -> fleet.node(node).isReady = false);
+    fleet.node("x").failed = haveFailed(0);
+    fleet.node("y").failed = haveFailed(3);
+
+    assertThat(phases()).containsOnly(Map.entry(0, "TRIAL x"), Map.entry(3, "TRIAL y"));
+  }
+
+  @Test
+  @DisplayName(
+      "SA-47: a ready node with failed starts is tested with one rank, which has failed there")
+  void aSuspectNodeGetsOneRank() {
+    fleet.nodes("abc", 0).index("part=8", 0, "aaaabbbb").node("c").failed = haveFailed(6);
+    assertThat(phases()).containsOnly(Map.entry(6, "PROBE c"));
+
+    fleet.moving(6, "c");
+    assertThat(phases()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SA-47: a rank that waits behind a stuck close goes elsewhere, and no other moves")
+  void aBlockedRankMoves() {
+    fleet.nodes("ab", 0).index("part=4", 0, "aabb");
+    fleet.node("a").queued = Set.of(0);
+    fleet.node("a").closing = Set.of(0);
+    fleet.node("a").blocked = Set.of(0);
+    assertThat(phases()).containsOnly(Map.entry(0, "PLACE b"));
+
+    fleet.index("part=4", 0, "babb").node("a").queued = Set.of();
+    assertThat(phases()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SA-47: a move that makes room for a blocked rank is not cancelled by the next plan")
+  void aBlockedRankSwapsHosts() {
+    fleet.nodes("a", 2).nodes("b", 1).index("part=2", 1, "ab");
+    fleet.node("a").queued = Set.of(0);
+    fleet.node("a").closing = Set.of(0);
+    fleet.node("a").blocked = Set.of(0);
+    assertThat(phases()).containsOnly(Map.entry(1, "PLACE a"));
+
+    assertThat(fleet.moving(1, "a").plan().cancelled()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SA-47: a rank that waits for the memory of a stuck close goes elsewhere")
+  void aRankDoesNotWaitForLostMemory() {
+    fleet.nodes("a", 1).nodes("b", 2).index("part=2", 1, "ba");
+    fleet.node("a").queued = Set.of(1);
+    fleet.node("a").closing = Set.of(0);
+    assertThat(phases()).isEmpty();
+
+    fleet.node("a").blocked = Set.of(0);
+    assertThat(phases()).containsOnly(Map.entry(1, "PLACE b"));
+  }
+
+  @Test
+  @DisplayName("SA-47: the room that a broken rank has left attracts no healthy one")
+  void aBrokenRankKeepsItsRoom() {
+    fleet.nodes("abcd", 1).index("shard=2,replica=2", 1, "abc-");
+    Map.of("a", "1", "b", "1", "c", "2", "d", "2")
+        .forEach((node, zone) -> fleet.node(node).zone = Optional.of(zone));
+    fleet.node("c").failing = Set.of(2);
+    List.of("c", "d").forEach(node -> fleet.node(node).failed = haveFailed(2));
+
+    assertThat(fleet.ruling(0, "d", Purpose.BALANCE)).isInstanceOf(Ruling.Declined.class);
+    assertThat(fleet.ruling(0, "d", Purpose.PROBE)).isInstanceOf(Ruling.Declined.class);
+  }
+
+  @Test
+  @DisplayName("SA-47: the second replica of a broken shard makes no healthy rank give way")
+  void aBrokenShardDisplacesNothing() {
+    fleet.nodes("abc", 2).index("shard=3,replica=2", 1, "ababc?");
+    fleet.node("c").failing = Set.of(4);
+    fleet.node("c").failed = haveFailed(4);
+
+    assertThat(phases()).isEmpty();
   }
 }

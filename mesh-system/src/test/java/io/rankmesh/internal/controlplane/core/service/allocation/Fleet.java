@@ -2,11 +2,18 @@ package io.rankmesh.internal.controlplane.core.service.allocation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.internal.controlplane.core.service.allocation.Snapshot.Availability;
-import io.rankmesh.internal.controlplane.core.service.allocation.Snapshot.NodeInfo;
-import io.rankmesh.internal.controlplane.core.service.allocation.Snapshot.Phase;
-import io.rankmesh.internal.controlplane.core.service.allocation.Snapshot.RankInfo;
-import io.rankmesh.internal.controlplane.core.service.allocation.Snapshot.ServiceInfo;
+import io.rankmesh.internal.controlplane.core.service.model.Host;
+import io.rankmesh.internal.controlplane.core.service.model.Ruling;
+import io.rankmesh.internal.controlplane.core.service.model.ServiceRank;
+import io.rankmesh.internal.controlplane.core.service.model.Snapshot;
+import io.rankmesh.internal.controlplane.core.service.model.Snapshot.Availability;
+import io.rankmesh.internal.controlplane.core.service.model.Snapshot.NodeInfo;
+import io.rankmesh.internal.controlplane.core.service.model.Snapshot.ProcState;
+import io.rankmesh.internal.controlplane.core.service.model.Snapshot.RankInfo;
+import io.rankmesh.internal.controlplane.core.service.model.Snapshot.ServiceInfo;
+import io.rankmesh.internal.controlplane.core.service.rollout.Rollout;
+import io.rankmesh.internal.controlplane.core.service.rules.Purpose;
+import io.rankmesh.internal.controlplane.core.service.rules.Rules;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.HostResources;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
@@ -49,10 +56,17 @@ final class Fleet {
     long capacity;
     boolean isReady = true;
     boolean isProven = true;
+    boolean hasReported = true;
     FailedStarts failed = FailedStarts.NONE;
 
     /** Ranks that take memory although the control plane has not assigned them. */
     Set<Integer> closing = Set.of();
+
+    /** The shards whose close or deletion is stuck. */
+    Set<Integer> blocked = Set.of();
+
+    /** Its ranks whose loads wait for their turn. */
+    Set<Integer> queued = Set.of();
 
     /** The shards on its disk. */
     Set<Integer> files = Set.of();
@@ -105,7 +119,14 @@ final class Fleet {
     for (int rank = 0; rank < layout.length(); rank++) {
       String place = layout.substring(rank, rank + 1);
       if (place.equals("?")) {
-        ranks.set(rank, new RankInfo(Phase.LOST, Optional.empty(), Optional.empty(), false));
+        ranks.set(
+            rank,
+            new RankInfo(
+                ProcState.LOST,
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                Snapshot.RescueInfo.NONE));
       } else if (!place.equals("-")) {
         ranks.set(rank, serving(node(place).id));
       }
@@ -114,14 +135,21 @@ final class Fleet {
   }
 
   private static RankInfo serving(HostNode host) {
-    return new RankInfo(Phase.RUNNING, Optional.of(host), Optional.empty(), false);
+    return new RankInfo(
+        ProcState.RUNNING, Optional.of(host), Optional.empty(), false, Snapshot.RescueInfo.NONE);
   }
 
   /** Begins to move a rank of the index. */
   Fleet moving(int rank, String to) {
     List<RankInfo> ranks = services.get(INDEX).ranks;
     ranks.set(
-        rank, new RankInfo(Phase.RUNNING, ranks.get(rank).host(), Optional.of(node(to).id), false));
+        rank,
+        new RankInfo(
+            ProcState.RUNNING,
+            ranks.get(rank).host(),
+            Optional.of(node(to).id),
+            false,
+            Snapshot.RescueInfo.NONE));
     return this;
   }
 
@@ -136,7 +164,7 @@ final class Fleet {
                 List.copyOf(it.ranks),
                 /* absences= */ List.of())));
     return new Snapshot(
-        nodes.values().stream().map(this::info).toList(),
+        nodes.values().stream().filter(node -> node.hasReported).map(this::info).toList(),
         infos,
         new Snapshot.Membership(
             nodes.size(), isJoining, /* hasShrunk= */ false, /* isAnyLeaving= */ false));
@@ -160,8 +188,10 @@ final class Fleet {
             .filter(rank -> service.ranks.get(rank).host().equals(Optional.of(node.id)))
             .collect(Collectors.toSet());
     Set<Integer> held = new HashSet<>(serving);
+    held.removeAll(node.queued);
     held.addAll(node.closing);
     serving.removeAll(node.failing);
+    serving.removeAll(node.queued);
     return new ServiceReport(
         service.layout,
         /* position= */ 0,
@@ -172,7 +202,8 @@ final class Fleet {
         /* deletable= */ Optional.empty(),
         ServiceReport.PlanId.NONE,
         node.isReady,
-        new ServiceReport.Loads(held, Set.of(), Set.of(), node.isProven, Optional.empty()),
+        new ServiceReport.Loads(
+            held, node.queued, /* overdue= */ Set.of(), node.isProven, Optional.of(node.blocked)),
         /* prepared= */ Set.of(),
         serving,
         /* hung= */ Map.of(),
@@ -182,14 +213,27 @@ final class Fleet {
         /* stuck= */ Map.of());
   }
 
-  /** Returns what all rules say to a rank of the index on a node. */
+  /** Returns what all rules say to a rank of the index that needs a host, on a node. */
   Ruling ruling(int rank, String node) {
-    Service index =
-        new Cluster(snapshot())
-            .services().stream().filter(it -> it.id().equals(INDEX)).findAny().orElseThrow();
-    Host host =
-        index.hosts().stream().filter(it -> it.id().node().equals(node)).findAny().orElseThrow();
-    return Rules.check(index.ranks().get(rank), host);
+    Host host = host(node);
+    return Rules.mayTake(host.service().ranks().get(rank), host, Purpose.START);
+  }
+
+  /** Returns what all rules say to the move of a rank of the index to a node. */
+  Ruling ruling(int rank, String node, Purpose purpose) {
+    Host host = host(node);
+    ServiceRank moving = host.service().ranks().get(rank);
+    Ruling ruling = Rules.mayLeave(moving, purpose);
+    return ruling.isYes() ? Rules.mayTake(moving, host, purpose) : ruling;
+  }
+
+  /** Returns a node as a host of the index, before the first phase of a plan. */
+  Host host(String node) {
+    return Rollout.assess(snapshot())
+        .hosts()
+        .filter(host -> host.service().id().equals(INDEX) && host.id().node().equals(node))
+        .findAny()
+        .orElseThrow();
   }
 
   Plan plan() {
@@ -207,13 +251,19 @@ final class Fleet {
       }
       for (WorldId id : plans.keySet()) {
         List<RankInfo> ranks = services.get(id).ranks;
-        plans.get(id).placed().forEach((rank, host) -> ranks.set(rank, serving(host)));
+        plans.get(id).placed().forEach((rank, place) -> ranks.set(rank, serving(place.host())));
         plans
             .get(id)
             .preempted()
             .forEach(rank ->
                 ranks.set(
-                    rank, new RankInfo(Phase.STOPPED, Optional.empty(), Optional.empty(), false)));
+                    rank,
+                    new RankInfo(
+                        ProcState.STOPPED,
+                        Optional.empty(),
+                        Optional.empty(),
+                        false,
+                        Snapshot.RescueInfo.NONE)));
         loads += plans.get(id).placed().size();
       }
       for (NodeInfo node : snapshot().nodes()) {

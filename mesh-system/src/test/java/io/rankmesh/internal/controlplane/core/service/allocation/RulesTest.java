@@ -2,10 +2,13 @@ package io.rankmesh.internal.controlplane.core.service.allocation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.internal.controlplane.core.service.allocation.Snapshot.Availability;
+import io.rankmesh.internal.controlplane.core.service.model.Ruling;
+import io.rankmesh.internal.controlplane.core.service.model.Snapshot.Availability;
+import io.rankmesh.internal.controlplane.core.service.rules.Purpose;
 import io.rankmesh.internal.protocol.service.ServiceReport.FailedStarts;
 import io.rankmesh.service.WaitReason;
 import io.rankmesh.topology.WorldId;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
@@ -156,11 +159,53 @@ class RulesTest {
   }
 
   @Test
+  void roomThatAnUpdateKeepsFreeIsNotReportedAsMissing() {
+    fleet.index("part=2", 10, "c-").service(new WorldId("words"), "part=2", 5, "ab").isJoining =
+        true;
+    fleet.node("c").version = "2";
+    List.of("a", "b").forEach(node -> fleet.node(node).capacity = 10);
+
+    assertThat(fleet.plan().obstacles())
+        .containsEntry(1, new Ruling.No(WaitReason.UPDATE_IN_PROGRESS));
+  }
+
+  @Test
   void theReasonForAWaitIsThatOfTheNodeThatCameClosest() {
     fleet.index("shard=2,replica=2", 20, "b?c?").node("a").capacity = 1;
 
     assertThat(fleet.plan().obstacles())
         .containsOnlyKeys(1, 3)
         .containsValue(new Ruling.No(WaitReason.NO_ROOM));
+  }
+
+  @Test
+  void aShardAvoidsANodeOnWhichItsCloseIsStuck() {
+    fleet.index("part=2", 20, "??").node("a").blocked = Set.of(0);
+    assertThat(fleet.ruling(0, "a")).isEqualTo(no(WaitReason.CALL_STUCK));
+    assertThat(fleet.ruling(1, "a")).as("a deletion holds no memory").isEqualTo(Ruling.YES);
+
+    fleet.node("a").closing = Set.of(0);
+    assertThat(fleet.ruling(1, "a"))
+        .as("nothing waits for a stuck close")
+        .isEqualTo(no(WaitReason.NO_ROOM));
+  }
+
+  @Test
+  void aNodeWithFailedStartsGetsProbesButNoBalance() {
+    fleet.index("part=2", 0, "aa").node("b").failed =
+        new FailedStarts(
+            Set.of(0), "disk full", /* hasCausedOutage= */ false, /* isBackingOff= */ false);
+
+    assertThat(fleet.ruling(1, "b", Purpose.BALANCE)).isInstanceOf(Ruling.Declined.class);
+    assertThat(fleet.ruling(1, "b", Purpose.PROBE)).isEqualTo(Ruling.YES);
+    assertThat(fleet.ruling(1, "c", Purpose.BALANCE)).isEqualTo(Ruling.YES);
+  }
+
+  @Test
+  void aMoveForBalanceWaitsForCalmButATrialDoesNot() {
+    fleet.index("part=2", 0, "aa").isJoining = true;
+
+    assertThat(fleet.ruling(0, "b", Purpose.BALANCE)).isEqualTo(waitFor(WaitReason.NODE_JOINED));
+    assertThat(fleet.ruling(0, "b", Purpose.TRIAL)).isEqualTo(Ruling.YES);
   }
 }
