@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** The services that all hosts declare, if any, and what goes wrong when their ranks load. */
 final class Application {
@@ -47,6 +48,12 @@ final class Application {
   /** How long replicas wait for their node. */
   long returnTimeout;
 
+  /** The fault that never ends, once it has begun. */
+  LastingFault lasting = LastingFault.NONE;
+
+  /** Is told of each load that begins. */
+  Consumer<Load> onLoad = load -> {};
+
   private final Mesh mesh;
   private final Map<String, Machine> machines = new HashMap<>();
 
@@ -54,6 +61,8 @@ final class Application {
   record Machine(HostResources resources, Map<WorldId, Set<Integer>> disk) {}
 
   record Service(WorldId id, ServiceLayout layout, boolean hasPreparation, long rankBytes) {}
+
+  record Load(SimulatedHost host, WorldId service, int shard) {}
 
   Application(Mesh mesh) {
     this.mesh = mesh;

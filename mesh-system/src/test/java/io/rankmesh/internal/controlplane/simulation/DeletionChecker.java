@@ -6,12 +6,13 @@ import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.topology.ProcId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
  * Checks each deletion of a shard's files, when a host begins it. All replicas of the shard must
- * have served elsewhere in the last seconds, the control plane must not have known better, and its
- * plan must be recent.
+ * have served elsewhere in the last seconds, or at least one if a load has failed on the host. The
+ * control plane must not have known better, and its plan must be recent.
  */
 final class DeletionChecker {
   /** The longest time from the decision to delete a shard to the start of the deletion. */
@@ -42,25 +43,28 @@ final class DeletionChecker {
 
   void begins(SimulatedHost host, Application.Service service, int shard, long planSentAt) {
     long now = mesh.clock.now();
-    for (ProcId replica : service.layout().ranksOf(shard).mapToObj(service.id()::proc).toList()) {
-      long doubted = now - doubtedSince.getOrDefault(replica, now);
+    List<ProcId> replicas = service.layout().ranksOf(shard).mapToObj(service.id()::proc).toList();
+    List<ProcId> missing = replicas.stream().filter(rank -> !servesWithout(host, rank)).toList();
+    if (!missing.isEmpty()) {
+      mesh.seen.add("spare copy deleted");
       mesh.checker.check(
-          doubted <= IN_TRANSIT,
-          "%s deletes the files of %s, whose loss has been known for %s ms",
+          missing.size() < replicas.size()
+              && host.services.hasFailedSince(planSentAt - Times.HOST_REPORT),
+          "%s deletes the files of %s, which have not served elsewhere for long",
           host,
-          replica,
-          doubted);
-      mesh.checker.check(
-          mesh.checker.switches.hasServedSince(
-              now - SwitchChecker.RECENT - IN_TRANSIT, replica, /* apartFrom= */ host),
-          "%s deletes the files of %s, which has not served elsewhere for long",
-          host,
-          replica);
+          missing);
     }
     mesh.checker.check(
         now - planSentAt <= IN_TRANSIT,
         "%s deletes files by a plan that it should have got %s ms ago",
         host,
         now - planSentAt);
+  }
+
+  private boolean servesWithout(SimulatedHost host, ProcId rank) {
+    long now = mesh.clock.now();
+    return now - doubtedSince.getOrDefault(rank, now) <= IN_TRANSIT
+        && mesh.checker.switches.hasServedSince(
+            now - SwitchChecker.RECENT - IN_TRANSIT, rank, /* apartFrom= */ host);
   }
 }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -66,13 +67,13 @@ final class PlacementChecker {
         }
       });
     }
-    ServiceWorkload.allIn(state).forEach(this::checkPlan);
+    ServiceWorkload.allIn(state).forEach(world -> checkPlan(state, world));
     assigned = now;
     lastPlane = Optional.of(plane).filter(Plane::hasTakenOver);
   }
 
   /** Checks a plan that has just been made for the replicas that wait, and the files to delete. */
-  private void checkPlan(WorldState world) {
+  private void checkPlan(MeshState state, WorldState world) {
     LastPlan plan = LastPlan.of(world);
     if (plans.put(world.id(), plan) == plan) {
       return;
@@ -89,15 +90,23 @@ final class PlacementChecker {
       }
     }
     plan.deletions()
-        .forEach((host, permit) ->
+        .forEach((host, permit) -> {
+          boolean mayNeedSpace =
+              ServiceWorkload.allIn(state).stream()
+                  .anyMatch(
+                      any -> ServiceMembers.of(any).on(host, it -> !it.failed().ranks().isEmpty()));
+          for (int shard : permit.shards()) {
+            int[] ranks = world.layout().ranksOf(shard).toArray();
             check(
-                permit.shards().stream()
-                    .flatMapToInt(world.layout()::ranksOf)
-                    .allMatch(rank -> serves.test(rank) && !ranksOn(world, host).contains(rank)),
-                "%s is to delete %s of %s, which don't all serve elsewhere",
+                IntStream.of(ranks).noneMatch(ranksOn(world, host)::contains)
+                    && IntStream.of(ranks).filter(serves).count()
+                        >= (mayNeedSpace ? 1 : ranks.length),
+                "%s is to delete shard %s of %s, which does not serve well enough elsewhere",
                 host,
-                permit.shards(),
-                world.id()));
+                shard,
+                world.id());
+          }
+        });
   }
 
   private void checkAssignment(MeshState state, WorldState world, ProcSlot slot, HostNode host) {
@@ -127,13 +136,28 @@ final class PlacementChecker {
     return state.hosts().isUsable(host, world)
         && !hasOtherReplica(world, host, rank)
         && ServiceMembers.of(world).on(host, report -> report.failed().ranks().isEmpty())
-        && usedBytes(state, host) + leftoverBytes(state, host) + rankBytes(world.id())
+        && !isBlocked(world, host, rank)
+        && usedBytes(state, host)
+                + leftoverBytes(state, host)
+                + lostBytes(host)
+                + rankBytes(world.id())
             <= capacity(state, host)
         && (rankBytes(world.id()) == 0
             || ServiceWorkload.allIn(state).stream()
                 .noneMatch(any -> waitsForRoom(any) || isLosingPlace(state, any))
             || ServiceWorkload.allIn(state).stream()
                 .noneMatch(any -> isAnyRankLeaving(any, host) || holdsFormerRank(any, host)));
+  }
+
+  static boolean isBlocked(WorldState world, HostNode host, int rank) {
+    return ServiceMembers.of(world)
+        .on(
+            host,
+            it -> it.loads().blocked().orElse(Set.of()).contains(world.layout().shardOf(rank)));
+  }
+
+  private long lostBytes(HostNode host) {
+    return mesh.hosts.get(host.incarnation().nodeUid()).services.lostBytes();
   }
 
   /** Returns the memory of the members of stopped services that have not ended yet. */
@@ -164,12 +188,12 @@ final class PlacementChecker {
   }
 
   /** Returns whether a host has yet to report that the memory of a rank that has left is free. */
-  private static boolean holdsFormerRank(WorldState world, HostNode host) {
+  static boolean holdsFormerRank(WorldState world, HostNode host) {
     return ServiceMembers.of(world)
         .on(host, report -> !ranksOn(world, host).containsAll(report.loads().held()));
   }
 
-  private static boolean isAnyRankLeaving(WorldState world, HostNode host) {
+  static boolean isAnyRankLeaving(WorldState world, HostNode host) {
     return world.hosts().processesOn(host).stream()
         .anyMatch(slot ->
             !slot.state().isActive()
@@ -179,7 +203,7 @@ final class PlacementChecker {
   }
 
   /** Returns the ranks that run on a host, stop there, or are moving there. */
-  private static Set<Integer> ranksOn(WorldState world, HostNode host) {
+  static Set<Integer> ranksOn(WorldState world, HostNode host) {
     Set<Integer> ranks = new HashSet<>();
     world.hosts().processesOn(host).forEach(slot -> ranks.add(slot.rank()));
     world
@@ -189,21 +213,21 @@ final class PlacementChecker {
     return ranks;
   }
 
-  private static boolean hasOtherReplica(WorldState world, HostNode host, int rank) {
+  static boolean hasOtherReplica(WorldState world, HostNode host, int rank) {
     return world.layout().otherReplicas(rank).anyMatch(ranksOn(world, host)::contains);
   }
 
-  private long usedBytes(MeshState state, HostNode host) {
+  long usedBytes(MeshState state, HostNode host) {
     return ServiceWorkload.allIn(state).stream()
         .mapToLong(world -> ranksOn(world, host).size() * rankBytes(world.id()))
         .sum();
   }
 
-  private static long capacity(MeshState state, HostNode host) {
+  static long capacity(MeshState state, HostNode host) {
     return state.hosts().resourcesOf(host).capacityBytes();
   }
 
-  private long rankBytes(WorldId id) {
+  long rankBytes(WorldId id) {
     return mesh.application.services.stream()
         .filter(service -> service.id().equals(id))
         .findAny()

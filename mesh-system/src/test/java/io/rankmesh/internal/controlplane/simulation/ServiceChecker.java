@@ -7,8 +7,10 @@ import io.rankmesh.internal.controlplane.core.service.ServiceWorkload;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
-import io.rankmesh.service.WaitReason;
+import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.service.ServiceReport;
 import io.rankmesh.topology.ProcId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +36,11 @@ final class ServiceChecker {
   /** Since when each control plane has had each absence. */
   private final Map<List<?>, Long> absences = new HashMap<>();
 
+  /** What the control plane knew of the nodes at the last tick. */
+  private List<Object> nodes = List.of();
+
+  private long nodesChangedAt;
+
   ServiceChecker(Mesh mesh) {
     this.mesh = mesh;
   }
@@ -52,7 +59,27 @@ final class ServiceChecker {
         rank);
   }
 
+  /** Returns whether a host has come, gone or become ready within the delay of a rebalance. */
+  boolean haveNodesChangedLately() {
+    return mesh.clock.now() - nodesChangedAt <= Times.LIMITS.rebalanceDelay().toMillis();
+  }
+
+  private void noteNodes(Plane plane) {
+    List<Object> now =
+        new ArrayList<>(List.of(plane, plane.hasTakenOver(), plane.state().hosts().all()));
+    for (Map<HostNode, ServiceReport> reports : plane.state().hosts().declarations().values()) {
+      now.add(reports.values().stream().map(ServiceReport::isReady).toList());
+    }
+    if (!now.equals(nodes)) {
+      nodes = now;
+      nodesChangedAt = mesh.clock.now();
+    }
+  }
+
   void tick() {
+    if (mesh.singleton.isPresent()) {
+      noteNodes(mesh.singleton.current().orElseThrow());
+    }
     List<String> found =
         mesh.singleton.isPresent() && mesh.cluster.isUndisturbed()
             ? problems(mesh.singleton.current().orElseThrow()).toList()
@@ -71,6 +98,7 @@ final class ServiceChecker {
     return Stream.of(
             staleLeaves(plane),
             unexplainedWaits(plane),
+            new WaitChecker(mesh, plane).falseReasons(),
             leakedValues(plane),
             overdueAbsences(plane))
         .flatMap(some -> some);
@@ -129,9 +157,7 @@ final class ServiceChecker {
       return hostsAt(plane, load.node()).anyMatch(host -> host.services.unused().contains(proc));
     }
     if (cause instanceof WorldCause.MoveDelayed delay && delay.ranks().contains(rank)) {
-      return delay.reason() == WaitReason.HOST_UNREACHABLE
-          ? hostsAt(plane, delay.node().orElseThrow()).anyMatch(host -> host.node.wasRemoved())
-          : delay.reason() != WaitReason.UNCONFIRMED;
+      return true; // falseReasons checks it
     }
     return cause instanceof WorldCause.Omitted;
   }

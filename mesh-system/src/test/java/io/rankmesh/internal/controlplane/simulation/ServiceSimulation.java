@@ -18,7 +18,8 @@ import java.util.Set;
  * occur. Even seeds have an embedded mesh, and odd ones a standalone mesh. In every third, the
  * nodes keep their shards on disks. {@link ProcessChecker}, {@link SwitchChecker}, {@link
  * DeletionChecker}, {@link PlacementChecker} and {@link ServiceChecker} check each step. At the
- * end, all ranks that have a place must serve, on hosts that are ready.
+ * end, all ranks that have a place must serve, on hosts that are ready. Some histories then go on
+ * with {@link LastingFaults}.
  */
 final class ServiceSimulation implements Seeds.History {
   /** Longer than any timeout or backoff. */
@@ -119,6 +120,18 @@ final class ServiceSimulation implements Seeds.History {
     if (application.returnTimeout == LONG_WAIT) {
       countLoadsOfARestart();
     }
+    if (clock.chance(0.4)) {
+      new LastingFaults(mesh, this::hosts).run(this::changeTheNodes);
+    }
+  }
+
+  /** Lets nodes join, restart, crash and be updated, and returns when the last change has begun. */
+  private void changeTheNodes() {
+    List<Runnable> changes =
+        List.of(
+            this::join, this::leaveAny, this::update, () -> faults.kill(clock.any(hosts()).node));
+    clock.any(changes).run();
+    clock.runUntil(Math.max(updatesEnd, clock.now()));
   }
 
   /**

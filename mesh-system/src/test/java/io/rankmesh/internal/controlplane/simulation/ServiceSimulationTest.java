@@ -14,7 +14,7 @@ class ServiceSimulationTest {
 
   @Test
   @DisplayName(
-      "SA-26, SA-32, SA-35, SA-36, SA-45: services keep their promises at each step, and settle")
+      "SA-26, SA-32, SA-35, SA-36, SA-45, SA-47: services keep their promises at each step, and settle")
   void servicesMoveAndSettle() {
     Seeds.run(Seeds.selectedOr(LongStream.range(0, 40)), ServiceSimulation::new);
   }
@@ -22,8 +22,9 @@ class ServiceSimulationTest {
   /**
    * These seeds have shown the leave of a node that was gone, a stop that had waited for the store,
    * a service that started beside its stuck member, a value that outlived its stopped service, a
-   * trial that a rebalance kept undoing, a return timeout that began again, and errors of the
-   * model. A change of the model changes their histories, so each fault also has a test of its own.
+   * trial that a rebalance kept undoing, a return timeout that began again, a leaving node that
+   * gave up a shard whose room was coming, the spread of lasting faults, and errors of the model. A
+   * change of the model changes their histories, so each fault also has a test of its own.
    */
   @ParameterizedTest
   @ValueSource(
@@ -60,7 +61,12 @@ class ServiceSimulationTest {
         118_003_796,
         1_919_115_663,
         770_130_887_098L,
-        927_882_377_722L
+        927_882_377_722L,
+        657_145_786_017L,
+        657_145_786_478L,
+        930_000_000_186L,
+        930_000_000_608L,
+        950_000_002_257L
       })
   void aSeedThatHasOnceFailedPasses(long seed) {
     Seeds.run(LongStream.of(seed), ServiceSimulation::new);
@@ -81,6 +87,8 @@ class ServiceSimulationTest {
         .contains("service stopped", "write waits for a member", "KEEP_MAJORITY downs all")
         .contains("KEEP_MAJORITY keeps a side", "KEEP_OLDEST keeps a side")
         .contains("LEASE_MAJORITY keeps a side", "load overdue", "replica evicted")
+        .contains("BrokenShard", "FullDisk", "StuckCall", "call stuck", "disk full")
+        .contains("spare copy deleted", "loads of a lasting fault counted")
         .contains("loads counted", "ends COMPLETE", "ends UNDER_REPLICATED", "ends DOWN")
         .contains(
             "replica suspended",

@@ -28,6 +28,8 @@ import java.util.stream.Stream;
 final class SimulatedServices {
   private static final long REPORT_DELAY = 20;
   private static final long START_RETRY = 3_000;
+  private static final long START_RETRY_MOST = 60_000;
+  private static final long WATCHDOG = 10_000;
   private static final long SETTLING = 3_000;
   private static final long BACKOFF = 60_000;
   private static final long BACKOFF_OF_PREPARATION = 5_000;
@@ -49,6 +51,9 @@ final class SimulatedServices {
   private PlanId followed = PlanId.NONE;
   private long followedAtNanos;
   private boolean isReportDue;
+
+  /** When a failed load was last made up for; null if none was. */
+  private Long recoveredAt;
 
   private enum Phase {
     UP,
@@ -72,6 +77,11 @@ final class SimulatedServices {
     boolean isPreparing;
     boolean isOverdue;
 
+    /** Whether its latest failure was that of its files, and not of its member. */
+    boolean lacksSpace;
+
+    long retryDelay = START_RETRY;
+
     /** Whether the host has noticed that the member is in a handler for too long. */
     boolean hangs;
 
@@ -83,6 +93,10 @@ final class SimulatedServices {
 
     /** When the rank's member on another host was stopped, because this value was prepared. */
     long reliedOnAt = -1;
+
+    boolean takesPlace() {
+      return isPreparing && !isOverdue;
+    }
   }
 
   private record Deletion(int shard, long endsAt) {}
@@ -135,6 +149,19 @@ final class SimulatedServices {
         .mapToLong(service ->
             service.loads().mapToLong(load -> term.applyAsLong(service, load.getValue())).sum())
         .sum();
+  }
+
+  /** Returns the memory of the values that never close. */
+  long lostBytes() {
+    return services.values().stream()
+        .mapToLong(it -> it.unclosed.size() * it.spec.rankBytes())
+        .sum();
+  }
+
+  /** Returns whether the host has had failed loads to report at any time since then. */
+  boolean hasFailedSince(long millis) {
+    return (recoveredAt != null && recoveredAt >= millis)
+        || services.values().stream().anyMatch(service -> !service.failed.isEmpty());
   }
 
   void stuck(SimulatedProc proc) {
@@ -283,6 +310,16 @@ final class SimulatedServices {
     final Map<Integer, Load> members = new TreeMap<>();
     final Set<Integer> failed = new TreeSet<>();
     final Set<Integer> files;
+
+    /** The ranks whose values never close. */
+    final Set<Integer> unclosed = new TreeSet<>();
+
+    /** The shards whose deletions never end. */
+    final Set<Integer> undeleted = new TreeSet<>();
+
+    /** The shards of those calls, once the watchdog has noticed them. */
+    final Set<Integer> blocked = new TreeSet<>();
+
     Optional<Deletion> deletion = Optional.empty();
     long retryAt;
     boolean hasCausedOutage;
@@ -321,9 +358,14 @@ final class SimulatedServices {
       }
     }
 
+    private boolean awaitsCall(int shard) {
+      return undeleted.contains(shard) || spec.layout().ranksOf(shard).anyMatch(unclosed::contains);
+    }
+
     private Set<Integer> deletable() {
       Set<Integer> shards = new TreeSet<>(deletion.isPresent() ? Set.of() : files);
       loads().forEach(load -> shards.remove(spec.layout().shardOf(load.getKey())));
+      shards.removeIf(this::awaitsCall);
       return shards;
     }
 
@@ -334,6 +376,11 @@ final class SimulatedServices {
       }
       mesh.clock.say("%s begins to delete shard %s of %s", host, shard, spec.id());
       mesh.checker.deletions.begins(host, spec, shard, sentAt);
+      if (mesh.application.lasting.blocks(host, spec.id(), shard)) {
+        undeleted.add(shard);
+        noticeStuckCall(shard);
+        return;
+      }
       long millis = mesh.application.millisToDelete();
       deletion = Optional.of(new Deletion(shard, mesh.clock.now() + millis));
       host.node.later(
@@ -341,7 +388,18 @@ final class SimulatedServices {
           () -> {
             deletion = Optional.empty();
             files.remove(shard);
+            services.values().forEach(Service::endBackoff);
             changed("files deleted");
+          });
+    }
+
+    private void noticeStuckCall(int shard) {
+      reportSoon();
+      host.node.later(
+          WATCHDOG,
+          () -> {
+            blocked.add(shard);
+            changed("call stuck");
           });
     }
 
@@ -381,13 +439,16 @@ final class SimulatedServices {
       if (load.state != State.QUEUED) {
         return;
       }
-      long used = sumOverLoads((service, other) -> other.hasBegun ? service.spec.rankBytes() : 0);
+      long used =
+          sumOverLoads((service, other) -> other.hasBegun ? service.spec.rankBytes() : 0)
+              + lostBytes();
       boolean hasTurn =
           !spec.hasPreparation()
-              || ranksWhere(other -> other.isPreparing).isEmpty()
-              || sumOverLoads((service, other) -> other.isPreparing ? 1 : 0)
+              || ranksWhere(Load::takesPlace).isEmpty()
+              || sumOverLoads((service, other) -> other.takesPlace() ? 1 : 0)
                   < CONCURRENT_PREPARATIONS + (members.containsKey(rank) ? 1 : 0);
       if (hasTurn
+          && !awaitsCall(spec.layout().shardOf(rank))
           && used + spec.rankBytes() <= resources.capacityBytes()
           && spec.layout()
               .otherReplicas(rank)
@@ -400,7 +461,10 @@ final class SimulatedServices {
         long wait =
             awaited.map(running -> Math.max(0, running.endsAt - mesh.clock.now())).orElse(0L);
         mesh.application.coldLoads += files.contains(shard) && awaited.isEmpty() ? 0 : 1;
-        host.node.later(wait + mesh.application.millisToLoad(), () -> loaded(rank, load));
+        mesh.application.onLoad.accept(new Application.Load(host, spec.id(), shard));
+        if (!mesh.application.lasting.hangsLoad(spec.id(), shard)) {
+          host.node.later(wait + mesh.application.millisToLoad(), () -> loaded(rank, load));
+        }
         host.node.later(LEAVE_TIMEOUT, () -> markOverdue(rank, load));
         reportSoon();
       }
@@ -410,20 +474,17 @@ final class SimulatedServices {
       if (load.isPreparing && ranksWhere(load::equals).contains(rank)) {
         load.isOverdue = true;
         changed("load overdue");
+        beginLoads();
       }
     }
 
     private void loaded(int rank, Load load) {
       load.isPreparing = false;
       load.isOverdue = false;
-      if (mesh.application.hasDisks
-          && spec.hasPreparation()
-          && files.add(spec.layout().shardOf(rank))) {
-        reportSoon(); // even a load that was cancelled leaves files
-      }
+      boolean isStored = store(rank); // even a load that was cancelled leaves files
       if (ahead.get(rank) != load) {
         tryToServe(rank, load); // a member may be waiting for it by now
-      } else if (mesh.application.fails(version, rank) && mesh.clock.chance(0.7)) {
+      } else if (!isStored || (fails(rank) && mesh.clock.chance(0.7))) {
         ahead.remove(rank);
         close(rank);
         fail(rank, /* isDown= */ false);
@@ -436,16 +497,58 @@ final class SimulatedServices {
       beginLoads();
     }
 
+    private boolean fails(int rank) {
+      return mesh.application.fails(version, rank)
+          || mesh.application.lasting.failsLoad(spec.id(), spec.layout().shardOf(rank));
+    }
+
+    /** Writes the files of a rank, and returns false if the disk is full. */
+    private boolean store(int rank) {
+      if (!mesh.application.hasDisks || !spec.hasPreparation()) {
+        return true;
+      }
+      int shard = spec.layout().shardOf(rank);
+      int others =
+          machine.disk().values().stream().mapToInt(Set::size).sum()
+              - (files.contains(shard) ? 1 : 0);
+      if (others >= mesh.application.lasting.diskSize(host)) {
+        mesh.seen.add("disk full");
+        return false;
+      } else if (files.add(shard)) {
+        reportSoon();
+      }
+      return true;
+    }
+
+    private void retry(int rank, Load load) {
+      if (load.state == State.FAILING) {
+        tryToServe(rank, load);
+      }
+    }
+
+    /** Lets the failed loads try again at once, because space has become free. */
+    void endBackoff() {
+      if (spec.hasPreparation()) {
+        retryAt = hasCausedOutage ? retryAt : 0;
+        Map.copyOf(members).keySet().stream()
+            .sorted()
+            .forEach(rank -> retry(rank, members.get(rank)));
+      }
+    }
+
     private void tryToServe(int rank, Load load) {
       if (members.get(rank) != load || load.state == State.STUCK) {
         return;
       }
-      if (mesh.application.fails(version, rank)) {
+      load.lacksSpace = !store(rank);
+      if (load.lacksSpace || fails(rank)) {
         load.state = State.FAILING;
-        host.node.later(START_RETRY, () -> tryToServe(rank, load));
+        host.node.later(load.retryDelay, () -> retry(rank, load));
+        load.retryDelay = Math.min(2 * load.retryDelay, START_RETRY_MOST);
         changed("member failed");
         return;
       }
+      recoveredAt = failed.isEmpty() ? recoveredAt : Long.valueOf(mesh.clock.now());
       if (load.state == State.FAILING) {
         failed.clear();
         retryAt = 0;
@@ -459,7 +562,14 @@ final class SimulatedServices {
     }
 
     void end(int rank) {
-      members.remove(rank);
+      Load member = members.remove(rank);
+      int shard = spec.layout().shardOf(rank);
+      if (member != null
+          && member.hasBegun
+          && mesh.application.lasting.blocks(host, spec.id(), shard)) {
+        unclosed.add(rank);
+        noticeStuckCall(shard);
+      }
       close(rank);
       reportSoon();
     }
@@ -499,7 +609,9 @@ final class SimulatedServices {
           .filter(proc -> proc.isStopping() && proc.id().world().equals(spec.id()))
           .forEach(proc -> serving.remove(proc.rank()));
       Set<Integer> failing = ranks(members, State.FAILING);
-      failing.forEach(rank -> fail(rank, /* isDown= */ true));
+      failing.forEach(rank -> fail(rank, /* isDown= */ !members.get(rank).lacksSpace));
+      Set<Integer> held = ranksWhere(load -> load.hasBegun);
+      held.addAll(unclosed);
       return new ServiceReport(
           spec.layout(),
           mesh.application.services.indexOf(spec),
@@ -512,11 +624,11 @@ final class SimulatedServices {
           followed,
           isReady,
           new ServiceReport.Loads(
-              ranksWhere(load -> load.hasBegun),
+              held,
               ranksWhere(load -> load.state == State.QUEUED),
               ranksWhere(load -> load.isOverdue),
               hasFinishedAny,
-              Optional.empty()),
+              Optional.of(Set.copyOf(blocked)).filter(some -> !some.isEmpty())),
           ranks(ahead, State.LOADED),
           serving,
           serving.stream()
