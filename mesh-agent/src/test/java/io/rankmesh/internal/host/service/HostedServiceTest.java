@@ -44,7 +44,8 @@ import org.junit.jupiter.api.Test;
 class HostedServiceTest {
   private static final WorldId INDEX = new WorldId("index");
   private static final WorldId WORDS = new WorldId("words");
-  private static final ProcIncarnation PROC = new ProcIncarnation(INDEX.proc(0), /* number= */ 1);
+  private static final ProcIncarnation PROC =
+      new ProcIncarnation(INDEX.proc(0), /* incarnation= */ 1);
 
   private final ManualAlarms alarms = new ManualAlarms();
   private final Agent agent = new Agent();

@@ -70,7 +70,10 @@ final class Balancer {
     return cluster
         .journal()
         .query(() -> {
-          run(cluster, Purpose.BALANCE, rank -> !Rules.mayLeave(rank, Purpose.BALANCE).isRefusal());
+          run(
+              cluster,
+              Purpose.BALANCE,
+              rank -> !Ruling.isRefusal(Rules.mayLeave(rank, Purpose.BALANCE)));
           waiting.keySet().removeIf(ServiceRank::servesAtRest);
           return waiting;
         });

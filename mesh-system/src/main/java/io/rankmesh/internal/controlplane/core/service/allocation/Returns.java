@@ -2,6 +2,7 @@ package io.rankmesh.internal.controlplane.core.service.allocation;
 
 import io.rankmesh.internal.controlplane.core.service.model.Decision;
 import io.rankmesh.internal.controlplane.core.service.model.Host;
+import io.rankmesh.internal.controlplane.core.service.model.Ruling;
 import io.rankmesh.internal.controlplane.core.service.model.Service;
 import io.rankmesh.internal.controlplane.core.service.model.ServiceRank;
 import io.rankmesh.internal.controlplane.core.service.rules.Preferences;
@@ -84,7 +85,7 @@ final class Returns {
           ranks.stream()
               .filter(rank ->
                   host.hasFilesOf(rank.shard())
-                      && !Rules.mayTake(rank, host, Purpose.START).isRefusal())
+                      && !Ruling.isRefusal(Rules.mayTake(rank, host, Purpose.START)))
               .toList();
       boolean hasNothingElse =
           host.ranks().isEmpty() && host.report().localShards().size() == stored.size();

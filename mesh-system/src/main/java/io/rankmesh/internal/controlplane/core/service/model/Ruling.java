@@ -6,11 +6,21 @@ import io.rankmesh.service.WaitReason;
 public sealed interface Ruling {
   Ruling YES = new Yes();
 
-  record Yes() implements Ruling {}
+  record Yes() implements Ruling {
+    @Override
+    public boolean isYes() {
+      return true;
+    }
+  }
 
   /** An answer that holds up a rank, and whose reason operators see. */
   sealed interface Objection extends Ruling {
     WaitReason reason();
+
+    @Override
+    default boolean isYes() {
+      return false;
+    }
   }
 
   /** Not now, but the obstacle will go away by itself. A leaving node waits for that. */
@@ -23,13 +33,17 @@ public sealed interface Ruling {
    * The move would not serve its purpose. Only a rank that has a place gets this answer, so nothing
    * waits, and operators are not told.
    */
-  record Declined(String reason) implements Ruling {}
-
-  default boolean isYes() {
-    return this instanceof Yes;
+  record Declined(String reason) implements Ruling {
+    @Override
+    public boolean isYes() {
+      return false;
+    }
   }
 
-  default boolean isRefusal() {
-    return this instanceof No || this instanceof Declined;
+  boolean isYes();
+
+  /** Returns whether an answer is neither yes nor a wait. */
+  static boolean isRefusal(Ruling ruling) {
+    return ruling instanceof No || ruling instanceof Declined;
   }
 }

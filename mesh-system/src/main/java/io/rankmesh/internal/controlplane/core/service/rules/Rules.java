@@ -114,7 +114,7 @@ public final class Rules {
     Ruling result = Ruling.YES;
     for (Rule rule : rulesFor(purpose)) {
       Ruling ruling = question.apply(rule);
-      if (ruling.isRefusal()) {
+      if (Ruling.isRefusal(ruling)) {
         return ruling;
       }
       result = result.isYes() ? ruling : result;
@@ -130,7 +130,7 @@ public final class Rules {
   public static boolean lacksOnlyRoom(ServiceRank rank, Host host, Purpose purpose) {
     for (Rule rule : rulesFor(purpose)) {
       Ruling ruling = rule.mayTake(rank, host, purpose);
-      if (rule.equals(ROOM) ? !ruling.isRefusal() : !ruling.isYes()) {
+      if (rule.equals(ROOM) ? !Ruling.isRefusal(ruling) : !ruling.isYes()) {
         return false;
       }
     }
@@ -147,7 +147,8 @@ public final class Rules {
     int mostPassed = 0;
     for (Host host : rank.service().hosts()) {
       int passed = 0;
-      while (passed < rules.size() && !rules.get(passed).mayTake(rank, host, START).isRefusal()) {
+      while (passed < rules.size()
+          && !Ruling.isRefusal(rules.get(passed).mayTake(rank, host, START))) {
         passed++;
       }
       if (passed > mostPassed && mayTake(rank, host, START) instanceof Ruling.Objection objection) {
