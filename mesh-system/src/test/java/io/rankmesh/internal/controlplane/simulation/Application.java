@@ -49,7 +49,7 @@ final class Application {
   long returnTimeout;
 
   /** The fault that never ends, once it has begun. */
-  LastingFault lasting = LastingFault.NONE;
+  LastingFault lasting = new LastingFault.None();
 
   /** Is told of each load that begins. */
   Consumer<Load> onLoad = load -> {};

@@ -4,8 +4,6 @@ import io.rankmesh.topology.WorldId;
 
 /** A fault of the application that never ends. */
 sealed interface LastingFault {
-  LastingFault NONE = new None();
-
   /** Returns whether the fault keeps a load from succeeding, or may do so. */
   boolean hits(Application.Load load);
 
