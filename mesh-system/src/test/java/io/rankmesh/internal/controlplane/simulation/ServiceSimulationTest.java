@@ -66,7 +66,8 @@ class ServiceSimulationTest {
         657_145_786_478L,
         930_000_000_186L,
         930_000_000_608L,
-        950_000_002_257L
+        950_000_002_257L,
+        960_000_008_159L
       })
   void aSeedThatHasOnceFailedPasses(long seed) {
     Seeds.run(LongStream.of(seed), ServiceSimulation::new);

@@ -36,7 +36,8 @@ public final class Room {
 
   /**
    * Returns the memory that will be left when the plan has been carried out; negative if the plan
-   * has too many ranks here. A value whose close is stuck keeps its memory.
+   * has too many ranks here. A value whose close is stuck keeps its memory, as does a rank whose
+   * move hangs.
    */
   public long freeBytes() {
     return capacityBytes - plannedBytes;

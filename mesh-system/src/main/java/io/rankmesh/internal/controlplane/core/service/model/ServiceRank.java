@@ -45,6 +45,9 @@ public final class ServiceRank {
     if (runsOn(host) && !host.report().loads().held().contains(number)) {
       host.room().count(0, 0, host.bytesOf(this)); // the host has not reported it yet
     }
+    if (runsOn(host) && hasOverdueMove()) {
+      host.room().count(0, host.bytesOf(this), 0); // it may never leave
+    }
     this.decision = target.map(Decision::on).orElseGet(this::staying);
     Optional.ofNullable(decision.host()).ifPresent(planned -> planned.addFromSnapshot(this));
     shard.replicas().add(this);
@@ -100,6 +103,11 @@ public final class ServiceRank {
   /** Returns the new host of a move that began before this plan. */
   public Optional<Host> target() {
     return target;
+  }
+
+  /** Returns whether its load is overdue on the host to which it is moving. */
+  public boolean hasOverdueMove() {
+    return target.filter(next -> next.report().loads().overdue().contains(number)).isPresent();
   }
 
   public boolean lastRanOn(Host other) {

@@ -60,15 +60,9 @@ final class Blame {
   }
 
   /** A rank whose load is overdue on its next host too tries no third one. */
-  private static boolean isOvertakenInVain(ServiceRank rank) {
-    return rank.target()
-        .filter(next -> next.report().loads().overdue().contains(rank.number()))
-        .isPresent();
-  }
-
   private static boolean canTry(ServiceRank rank, Host host) {
     return !host.isBlockedFor(rank.shard())
-        && rank.shard().replicas().stream().noneMatch(Blame::isOvertakenInVain)
+        && rank.shard().replicas().stream().noneMatch(ServiceRank::hasOverdueMove)
         && (host.hasRoomFor(rank)
             || rank.shard().replicas().stream().anyMatch(replica -> replica.isPlannedOn(host)));
   }

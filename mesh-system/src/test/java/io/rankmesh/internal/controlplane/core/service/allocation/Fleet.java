@@ -68,6 +68,9 @@ final class Fleet {
     /** Its ranks whose loads wait for their turn. */
     Set<Integer> queued = Set.of();
 
+    /** The ranks whose loads are overdue. */
+    Set<Integer> overdue = Set.of();
+
     /** The shards on its disk. */
     Set<Integer> files = Set.of();
 
@@ -203,7 +206,7 @@ final class Fleet {
         ServiceReport.PlanId.NONE,
         node.isReady,
         new ServiceReport.Loads(
-            held, node.queued, /* overdue= */ Set.of(), node.isProven, Optional.of(node.blocked)),
+            held, node.queued, node.overdue, node.isProven, Optional.of(node.blocked)),
         /* prepared= */ Set.of(),
         serving,
         /* hung= */ Map.of(),

@@ -76,6 +76,14 @@ class RulesTest {
   }
 
   @Test
+  @DisplayName("SA-47: no rank waits for the room of a move whose load is overdue")
+  void aMoveThatHangsFreesNoRoom() {
+    fleet.index("part=4", 10, "aab-").moving(0, "b").node("b").overdue = Set.of(0);
+
+    assertThat(fleet.ruling(3, "a")).isEqualTo(no(WaitReason.NO_ROOM));
+  }
+
+  @Test
   @DisplayName("SA-37: a value takes memory until it is closed")
   void aValueTakesMemoryUntilItIsClosed() {
     fleet.index("part=3", 10, "ab-").node("a").closing = Set.of(1);
