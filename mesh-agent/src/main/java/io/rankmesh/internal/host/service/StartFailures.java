@@ -25,7 +25,7 @@ public final class StartFailures {
   private String error = "";
   private boolean hasCausedOutage;
 
-  /** What has failed. */
+  /** The part of a rank's start that has failed, which decides the length of the backoff. */
   public enum Cause {
     /** A preparation. */
     LOAD,

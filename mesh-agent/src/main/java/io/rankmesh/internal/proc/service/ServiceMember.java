@@ -336,8 +336,8 @@ public final class ServiceMember<M> {
     }
     if (!ledger.isStopping()) {
       boolean hasFailedToStart = hasFailedToStart(signal, failure);
-      if (!hasFailedToStart) { // what it has handled before such a failure says nothing of its
-        // value
+      // Messages handled before a failed start don't show that the prepared value works.
+      if (!hasFailedToStart) {
         ended.get().guard().handled().ifPresent(this::onHandled);
       }
       judgeValue(ended.get().guard(), signal);

@@ -9,8 +9,8 @@ import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.time.Backoff;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,8 +26,6 @@ import java.util.SequencedSet;
  */
 public final class Rescues {
   private static final int PROMPT_ATTEMPTS = 2;
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
-  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
 
   private final MeshState mesh;
   private final WorldState world;
@@ -35,7 +33,7 @@ public final class Rescues {
   /** The attempts of each rank since it last served. */
   private final Map<Integer, Attempts> attempts = new HashMap<>();
 
-  private Duration nextPause = FIRST_PAUSE;
+  private final Backoff pauses = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
   private boolean isPausing;
 
   private static final class Attempts {
@@ -68,7 +66,7 @@ public final class Rescues {
         .keySet()
         .removeIf(rank -> world.ranks().get(rank).filter(members::isServing).isPresent());
     if (attempts.isEmpty()) {
-      nextPause = FIRST_PAUSE;
+      pauses.reset();
     }
     plan.placed()
         .forEach((rank, place) -> {
@@ -98,8 +96,7 @@ public final class Rescues {
     own.count++;
     if (own.count >= PROMPT_ATTEMPTS && !isPausing) {
       isPausing = true;
-      mesh.emit(new Effect.StartDeadline(new Deadline.Rescues(world.id()), nextPause));
-      nextPause = Collections.min(List.of(nextPause.multipliedBy(2), LONGEST_PAUSE));
+      mesh.emit(new Effect.StartDeadline(new Deadline.Rescues(world.id()), pauses.next()));
     }
   }
 

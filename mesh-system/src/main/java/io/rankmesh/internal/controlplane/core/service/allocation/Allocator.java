@@ -126,7 +126,7 @@ public final class Allocator {
     }
   }
 
-  /** A value whose close is stuck may have the memory that a queued load was to get. */
+  /** Returns whether a rank waits to load on a node whose memory a stuck close never frees. */
   private static boolean waitsForLostMemory(ServiceRank rank) {
     return rank.state() == ServiceRank.State.QUEUED
         && rank.host().bytesOf(rank) > 0

@@ -49,7 +49,9 @@ final class Cleanup {
     return shards;
   }
 
-  /** A node that has just joined, and is not rejected, may get the ranks whose files it has. */
+  /**
+   * While nodes join, only a rejected one frees space: a rebalance may soon need the others' files.
+   */
   private static boolean mayNeedSpace(Host host) {
     boolean isJoining = host.service().cluster().snapshot().membership().isJoining();
     return host.state() == NodeState.REJECTED

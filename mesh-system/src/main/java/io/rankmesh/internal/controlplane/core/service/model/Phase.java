@@ -1,6 +1,6 @@
 package io.rankmesh.internal.controlplane.core.service.model;
 
-/** The phases of a plan, in their order: from what must happen to what is merely better. */
+/** The phases of a plan, in their order. Necessary moves come before optional ones. */
 public enum Phase {
   /** Lets members stay and moves go on, as far as the rules still allow that. */
   RESUME("they were there or on their way", /* isFinal= */ false),
