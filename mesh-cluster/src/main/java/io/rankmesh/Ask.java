@@ -9,13 +9,18 @@ import io.rankmesh.internal.ask.Gather;
 import io.rankmesh.internal.ask.ReplySink;
 import io.rankmesh.internal.ask.TerminationSink;
 import io.rankmesh.internal.concurrent.Callbacks;
+import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
+import io.rankmesh.internal.service.ReplicaBroadcast;
 import io.rankmesh.internal.service.ReplicaRead;
 import io.rankmesh.internal.service.ServiceClient;
+import io.rankmesh.internal.service.ShardReceivers;
 import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.topology.ValueMesh;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BinaryOperator;
@@ -29,6 +34,11 @@ import java.util.function.Function;
  * <p>An ask waits for each member until it replies, it terminates, or the timeout expires. Failed
  * members do not fail the future of a {@link Gathered} or {@link Reduced} result, which has the
  * reason for each of them. {@link Gathered#valuesOrThrow} and {@link Reduced#value} then throw.
+ *
+ * <p>A request to a service reaches each replica of a shard, and the result has one entry for that
+ * shard: a failure if any of its replicas has failed, and otherwise the reply of the one with the
+ * lowest number. {@link #asReplicaRead} asks only one replica, and {@link #gatherReplicas} returns
+ * the replies of all.
  *
  * <p>The timeout starts when the request is sent, and includes the transfer of the request and of
  * the replies. A member skips a request that has too little of its {@linkplain #withTimeout
@@ -95,10 +105,7 @@ public final class Ask<R> {
    * index.ask(Hits.class, replyTo -> new Query(word, replyTo)).asReplicaRead().gather();
    * }</pre>
    *
-   * <p>The result has one reply for each shard. Shards are numbered like the ranks of the mesh's
-   * shape {@linkplain io.rankmesh.topology.Shape#without without} the dimension of the replicas,
-   * and the function of {@link ActorMesh#askEach} gets these numbers too. A {@link Reply.Failure}
-   * has the rank of a replica that was asked, and describes the failures of all such replicas.
+   * <p>A {@link Reply.Failure} describes the failures of all replicas of its shard that were asked.
    *
    * <p>Reads take turns among the replicas, and avoid those that are loading, unreachable, slow or
    * faulty. If a replica refuses the request or is known to be gone, the next one is asked at once.
@@ -111,23 +118,15 @@ public final class Ask<R> {
    * replica that has sent no reply for half of the timeout counts as down, and the reads that wait
    * for it move on regardless. So choose a timeout of more than twice your slowest request.
    *
-   * @throws IllegalStateException unless the handle comes from {@link Mesh#service}, for a service
-   *     {@linkplain io.rankmesh.service.ServiceSpec#withReplicas with replicas}
+   * @throws IllegalStateException unless the handle comes from {@link Mesh#service}
    */
   public Ask<R> asReplicaRead() {
-    if (ServiceClient.of(mesh.world()).isEmpty() || mesh.layout.replicas().isEmpty()) {
-      throw new IllegalStateException(
-          mesh
-              + ": a read needs replicas; get the handle from Mesh.service, with a declaration that calls withReplicas");
-    }
-    return isReplicaRead
-        ? this
-        : new Ask<>(mesh, messages.byGroup(mesh.layout::shardOf), timeout, idleTimeout, true);
+    mesh.requireService("asReplicaRead");
+    return new Ask<>(mesh, messages, timeout, idleTimeout, true);
   }
 
   /**
-   * Returns the reply of the only member, or of the only shard for a {@linkplain #asReplicaRead
-   * read}.
+   * Returns the reply of the only member, or of the only shard.
    *
    * @return the reply; fails with {@link MeshException} if the member does not reply. The message
    *     starts with the root cause.
@@ -135,21 +134,12 @@ public final class Ask<R> {
    *     ActorMesh#at}
    */
   public CompletableFuture<R> one() {
-    if (mesh.size() != 1 && mesh.layout.shards().size() != 1) {
+    if (mesh.size() != 1) {
       throw new IllegalStateException(
           mesh + " has " + mesh.size() + " members: choose one with at(rank) or forKey(key)");
     }
-    if (size() != 1) {
-      throw new IllegalStateException(
-          "%s has %s replicas: use asReplicaRead() to read from one, or barrier() to wait for all"
-              .formatted(mesh, mesh.size()));
-    }
-    return values(values -> values.get(0));
-  }
 
-  /** Returns the number of replies in the result. */
-  private int size() {
-    return isReplicaRead ? mesh.layout.shards().size() : mesh.size();
+    return values(values -> values.get(0));
   }
 
   /** Sends the request for an element of a stream. Its result fails unless every member replies. */
@@ -168,7 +158,37 @@ public final class Ask<R> {
 
   /** Collects the reply or failure of every member. */
   public CompletableFuture<Gathered<R>> gather() {
-    return ask(ReplySink.gather(size(), all -> all));
+    return ask(ReplySink.gather(mesh.size(), all -> all));
+  }
+
+  /**
+   * Collects the reply or failure of each replica of a service, ordered by shard and replica. It
+   * omits a replica for which {@linkplain ActorMesh no message waits}, unless that has replied.
+   *
+   * @throws IllegalStateException for a {@linkplain #asReplicaRead read}, and unless the handle
+   *     comes from {@link Mesh#service}
+   */
+  public CompletableFuture<List<ReplicaReply<R>>> gatherReplicas() {
+    ShardReceivers shards = mesh.requireService("gatherReplicas");
+    if (isReplicaRead) {
+      throw new IllegalStateException(
+          mesh + ": a read asks only one replica of each shard; remove asReplicaRead()");
+    }
+    Receivers receivers = mesh.members();
+    ReplySink<SortedMap<Integer, Reply<R>>, List<ReplicaReply<R>>> sink =
+        ReplySink.gather(mesh.size(), all -> shards.byReplica(all.valuesOrThrow()));
+    Trace caller = Trace.current();
+    Optional<AskTelemetry> telemetry = AskTelemetry.start(mesh.world(), receivers, caller);
+    ReplicaBroadcast<R, List<ReplicaReply<R>>> broadcast =
+        ReplicaBroadcast.byReplica(receivers, sink);
+    ReplySink<R, List<ReplicaReply<R>>> result =
+        new TerminationSink<>(mesh.world().lifetime(), broadcast);
+    return send(
+        receivers,
+        caller,
+        broadcast,
+        telemetry.map(it -> it.ofResult(result)).orElse(result),
+        telemetry);
   }
 
   /**
@@ -209,34 +229,46 @@ public final class Ask<R> {
   }
 
   private <T> CompletableFuture<T> values(Function<ValueMesh<R>, T> result) {
-    return ask(ReplySink.gather(size(), all -> result.apply(all.valuesOrThrow())));
+    return ask(ReplySink.gather(mesh.size(), all -> result.apply(all.valuesOrThrow())));
   }
 
   private <T> CompletableFuture<T> ask(ReplySink<R, T> replies) {
     ReplySink<R, T> result = new TerminationSink<>(mesh.world().lifetime(), replies);
     Trace caller = Trace.current();
-    Optional<AskTelemetry> telemetry = AskTelemetry.start(mesh.world(), mesh.members, caller);
-    Fanout fanout = Fanout.ALL;
-    ReplySink<R, T> sink = telemetry.map(it -> it.ofResult(result)).orElse(result);
+    Receivers receivers = mesh.members();
+    Optional<AskTelemetry> telemetry = AskTelemetry.start(mesh.world(), receivers, caller);
+    ReplySink<R, T> observed = telemetry.map(it -> it.ofResult(result)).orElse(result);
+    if (mesh.shards.isEmpty()) {
+      return send(receivers, caller, Fanout.ALL, observed, telemetry);
+    }
+    ReplySink<R, T> sink = mesh.shards.get().namingShards(observed);
     if (isReplicaRead) {
-      ServiceClient service = ServiceClient.of(mesh.world()).orElseThrow();
+      ServiceClient service = mesh.shards.get().service();
       ReplicaRead<R, T> read =
           new ReplicaRead<>(
-              mesh.slice(),
-              mesh.layout,
-              service::replicasOf,
-              service::servingNode,
-              service::isFailing,
-              sink);
-      fanout = read;
-      sink = read;
+              receivers, service::replicasOf, service::servingNode, service::isFailing, sink);
+      return send(receivers, caller, read, read, telemetry);
+    } else if (receivers.groups().orElseThrow().areSingle()) {
+      return send(receivers, caller, Fanout.ALL, sink, telemetry);
     }
+    ReplicaBroadcast<R, T> broadcast = ReplicaBroadcast.byShard(receivers, sink);
+    return send(receivers, caller, broadcast, broadcast, telemetry);
+  }
+
+  private <T> CompletableFuture<T> send(
+      Receivers receivers,
+      Trace caller,
+      Fanout fanout,
+      ReplySink<R, T> sink,
+      Optional<AskTelemetry> telemetry) {
     return Gather.ask(
         mesh.world(),
         caller.wrap(Callbacks.threads()),
         new Gather.Request<>(
-            mesh.members,
-            messages,
+            receivers,
+            receivers.groups().isPresent()
+                ? messages.byGroup(receivers.groups().get()::groupOf)
+                : messages,
             timeout,
             idleTimeout.orElse(timeout),
             LocalProcs.currentActor(),

@@ -32,6 +32,7 @@ import io.rankmesh.internal.launch.ProcHost;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.recorder.RecorderFeed;
 import io.rankmesh.internal.service.ServiceClient;
+import io.rankmesh.internal.service.ServiceClients;
 import io.rankmesh.internal.settings.ConfigFiles;
 import io.rankmesh.service.ServiceSpec;
 import io.rankmesh.topology.Labels;
@@ -39,10 +40,8 @@ import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -76,13 +75,13 @@ public final class Mesh implements Extension, AutoCloseable {
   private static final Id ID = new Id();
 
   private final ControlPlaneClient client;
-  private final Map<WorldId, ServiceClient> services;
+  private final ServiceClients services;
   private final CompletableFuture<Done> ended;
   private final Runnable onClose;
   private final Optional<MeshNode> node;
 
   Mesh(ControlPlaneClient client, CompletableFuture<Done> ended, Runnable onClose) {
-    this(client, ended, onClose, Optional.empty(), new ConcurrentHashMap<>());
+    this(client, ended, onClose, Optional.empty(), new ServiceClients(client));
   }
 
   private Mesh(
@@ -90,7 +89,7 @@ public final class Mesh implements Extension, AutoCloseable {
       CompletableFuture<Done> ended,
       Runnable onClose,
       Optional<MeshNode> node,
-      Map<WorldId, ServiceClient> services) {
+      ServiceClients services) {
     this.services = services;
     this.node = node;
     this.client = client;
@@ -165,7 +164,7 @@ public final class Mesh implements Extension, AutoCloseable {
    */
   @InternalApi
   public Object serviceClient(ServiceSpec<?> spec) {
-    return services.computeIfAbsent(spec.id(), name -> ServiceClient.start(client, spec));
+    return services.of(services.declare(spec));
   }
 
   /**
@@ -314,22 +313,41 @@ public final class Mesh implements Extension, AutoCloseable {
    *
    * @param spec a further call with the same name keeps the behaviour and options of the first
    * @return the members, at once. The handle is valid as long as this node runs.
-   * @throws IllegalArgumentException if this node has declared the name with another shape,
-   *     dimension of replicas or message type
+   * @throws IllegalArgumentException if this node has declared the name with another shape or
+   *     message type
    */
   public <M> ActorMesh<M> service(ServiceSpec<M> spec) {
-    ServiceClient service = (ServiceClient) serviceClient(spec);
-    ServiceSpec<?> first = service.declaration();
-    if (!first.shape().equals(spec.shape())
-        || !first.replicas().equals(spec.replicas())
-        || !first.messages().equals(spec.messages())) {
-      throw new IllegalArgumentException(
-          "service %s: this node has already declared it with the shape %s and messages of %s; choose another name"
-              .formatted(first.id(), service.layout(), first.messages().getName()));
-    }
+    ServiceSpec<?> first = services.declare(spec);
+    ServiceClient service = services.of(first);
     node.ifPresent(own -> own.declare(first));
-    return new WorldSlice(service.world(), Slice.all(spec.shape()))
-        .actors(spec.id().name(), spec.messages());
+    return handle(service, spec.messages());
+  }
+
+  /**
+   * Returns the handle of a service that other nodes run, for a front end. This node runs none of
+   * its members, and learns its shape and its replicas from the control plane.
+   *
+   * <pre>{@code
+   * ActorMesh<Query> index = mesh.service("index", Query.class).join();
+   * }</pre>
+   *
+   * <p>The handle is that of {@link #service(ServiceSpec)}. If the service ends, and comes back
+   * with another shape, its messages fail, and you need a new one.
+   *
+   * @param messages type of the messages that the members accept; other messages are returned
+   * @return the handle, at once if this node has declared the service. Waits for a service that has
+   *     not started yet, and fails with {@link MeshException} after {@code
+   *     mesh.client.create-world-timeout}.
+   */
+  public <M> CompletableFuture<ActorMesh<M>> service(String name, Class<M> messages) {
+    WorldId id = new WorldId(name);
+    return client.forCaller(
+        () -> services.find(id, messages).thenApply(service -> handle(service, messages)));
+  }
+
+  private static <M> ActorMesh<M> handle(ServiceClient service, Class<M> messages) {
+    return new WorldSlice(service.world(), Slice.all(service.layout().shape()))
+        .actors(service.id().name(), messages);
   }
 
   /**
@@ -575,7 +593,7 @@ public final class Mesh implements Extension, AutoCloseable {
       if (node.isControlPlaneNode()) {
         RecorderFeed.start(client);
       }
-      return new Mesh(client, ended, () -> {}, Optional.of(node), new ConcurrentHashMap<>());
+      return new Mesh(client, ended, () -> {}, Optional.of(node), new ServiceClients(client));
     }
   }
 }

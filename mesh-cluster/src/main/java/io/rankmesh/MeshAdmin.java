@@ -43,6 +43,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -328,6 +329,48 @@ public final class MeshAdmin {
     return client.forCaller(() ->
         new ChangeRequests(client)
             .restart(ranks, (world, some) -> new Change.Move(world, some, node)));
+  }
+
+  /**
+   * Sets how many replicas each shard of a service has, while it runs. The number overrides the
+   * {@linkplain io.rankmesh.service.ServiceSpec#withReplicas(int) declared} one until {@link
+   * #resetReplicas}, through releases and takeovers. No request fails because of the change.
+   *
+   * @param replicas from 1 to 32, or to the highest declared number if that is more
+   * @return completes when the number is stored. The replicas then load or stop, as far as there is
+   *     room, which {@link ActorMesh#status} shows. Fails with {@link MeshException} if the service
+   *     does not exist, the number is out of range, or a node's declaration has no replicas.
+   */
+  public CompletableFuture<Done> setReplicas(String service, int replicas) {
+    return changeReplicas(service, OptionalInt.empty(), Optional.of(replicas));
+  }
+
+  /**
+   * {@linkplain #setReplicas Sets the number of replicas} of one shard.
+   *
+   * <pre>{@code
+   * int shard = index.shape().rankOfKey(busyTenant);
+   * mesh.admin().setReplicasOfShard("index", shard, 4).join();
+   * }</pre>
+   */
+  public CompletableFuture<Done> setReplicasOfShard(String service, int shard, int replicas) {
+    return changeReplicas(service, OptionalInt.of(shard), Optional.of(replicas));
+  }
+
+  /** Gives each shard of a service its declared number of replicas again. */
+  public CompletableFuture<Done> resetReplicas(String service) {
+    return changeReplicas(service, OptionalInt.empty(), Optional.empty());
+  }
+
+  /** Gives one shard its declared number of replicas again. */
+  public CompletableFuture<Done> resetReplicasOfShard(String service, int shard) {
+    return changeReplicas(service, OptionalInt.of(shard), Optional.empty());
+  }
+
+  private CompletableFuture<Done> changeReplicas(
+      String service, OptionalInt shard, Optional<Integer> replicas) {
+    WorldId id = new WorldId(service);
+    return client.forCaller(() -> new ChangeRequests(client).setReplicas(id, shard, replicas));
   }
 
   /**

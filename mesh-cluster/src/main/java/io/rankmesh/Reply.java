@@ -24,7 +24,7 @@ public sealed interface Reply<R> {
   /**
    * The rank did not reply, or replied with {@linkplain FailureCause.ErrorReply an error}.
    *
-   * @param rank its rank in the world
+   * @param rank its rank in the world, or its shard in a service
    * @param message describes the cause for people; starts with the name of the actor or proc
    */
   record Failure<R>(int rank, FailureCause cause, String message) implements Reply<R> {

@@ -11,6 +11,7 @@ import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.protocol.Change;
+import io.rankmesh.internal.protocol.service.ShardMap;
 import io.rankmesh.internal.service.ServiceClient;
 import io.rankmesh.internal.supervision.MemberSpawner;
 import io.rankmesh.protocol.routing.Payload;
@@ -22,6 +23,7 @@ import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldRef;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -259,8 +261,17 @@ public sealed class WorldSlice permits World {
    *
    * @param messages type of the messages that the actors accept; other messages are returned
    *     ({@link ActorMesh#withReturnHandler})
+   * @throws IllegalStateException for the members of a service with replicas, each of which would
+   *     count as a shard; use {@link Mesh#service(String, Class)}
    */
   public <M> ActorMesh<M> actors(String name, Class<M> messages) {
+    if (ServiceClient.of(client).isEmpty()
+        && name.equals(id().name())
+        && client.watch().state().shards().filter(ShardMap::hasReplicas).isPresent()) {
+      throw new IllegalStateException(
+          "service %s: its ranks are replicas; get a handle to its shards from mesh.service(name, messages)"
+              .formatted(id()));
+    }
     // A service runs on its whole world. A spawn may cover any slice.
     Optional<Slice> whole =
         ServiceClient.isService(client) ? Optional.of(Slice.all(slice.base())) : Optional.empty();
@@ -284,7 +295,8 @@ public sealed class WorldSlice permits World {
   }
 
   private ActorMesh.Shared shared(String name, Optional<Slice> whole) {
-    return new ActorMesh.Shared(name, whole, Links.get(system()).undelivered()::add, Runnable::run);
+    return new ActorMesh.Shared(
+        name, whole, OptionalInt.empty(), Links.get(system()).undelivered()::add, Runnable::run);
   }
 
   @Override

@@ -24,6 +24,7 @@ import io.rankmesh.cli.run.Driver;
 import io.rankmesh.cli.run.RunCommand;
 import io.rankmesh.cli.top.TopCommand;
 import io.rankmesh.cli.world.RankCommand;
+import io.rankmesh.cli.world.ServiceCommand;
 import io.rankmesh.cli.world.WorldCommand;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.os.Platform;
@@ -58,6 +59,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       RestoreCommand.class,
       WorldCommand.class,
       RankCommand.class,
+      ServiceCommand.class,
       PsCommand.class,
       LogsCommand.class,
       LinksCommand.class,

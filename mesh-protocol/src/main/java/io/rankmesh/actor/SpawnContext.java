@@ -11,7 +11,7 @@ import java.util.Optional;
  * Describes a new actor's place in the mesh: its id, its rank and the shape of its world.
  *
  * @param actor the id of the new actor, such as {@code train[3].trainer[0]}
- * @param shape the shape of its world
+ * @param shape the shape of its world, or the shards of its service
  * @param members the ranks of the world on which the actor mesh was spawned
  * @param localRank the index of the actor's proc among the procs of its world on its host, from 0.
  *     It stays the same while the proc runs, so it can select a GPU.
@@ -38,9 +38,20 @@ public record SpawnContext(
     return actor.name();
   }
 
-  /** Returns the rank of the actor in its world, 0..worldSize-1. */
+  /**
+   * Returns the rank of the actor in its world, 0..worldSize-1. In a service, that is its shard,
+   * which is the same for all replicas.
+   */
   public int rank() {
-    return proc().rank().value();
+    return proc().rank().value() % shape.size();
+  }
+
+  /**
+   * Returns the number that tells this member from the other replicas of its shard; 0 if there are
+   * none. It stays when the member moves. A shard can give up any replica, also number 0.
+   */
+  public int replica() {
+    return proc().rank().value() / shape.size();
   }
 
   /** Returns the rank and coordinates of the actor in its world. */
@@ -56,7 +67,7 @@ public record SpawnContext(
     return ports.currentCast();
   }
 
-  /** Returns the number of ranks in the actor's world. */
+  /** Returns the number of ranks in the actor's world, or of shards in its service. */
   public int worldSize() {
     return shape.size();
   }

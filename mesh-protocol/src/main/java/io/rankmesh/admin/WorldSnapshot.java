@@ -3,6 +3,7 @@ package io.rankmesh.admin;
 import akka.annotation.ApiMayChange;
 import akka.annotation.InternalApi;
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.rankmesh.internal.protocol.service.ReplicaTable;
 import io.rankmesh.service.ServiceNode;
 import io.rankmesh.service.ServiceStatus;
 import io.rankmesh.topology.Labels;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * The state of one world at the time of the query.
@@ -31,6 +33,7 @@ import java.util.Optional;
  *     model.onnx}: shipped files and jars, environment variables and system properties. The digests
  *     are not salted, so a weak value can be guessed from its digest.
  * @param isStopping whether it is being stopped or evicted. It keeps its status meanwhile.
+ * @param replicas internal; see {@link #service}
  */
 @ApiMayChange
 @JsonTypeName("world-snapshot")
@@ -48,7 +51,12 @@ public record WorldSnapshot(
     boolean restartsLostRanks,
     Duration gracePeriod,
     Map<String, String> inputs,
-    boolean isStopping) {
+    boolean isStopping,
+    @InternalApi Optional<ReplicaTable> replicas) {
+  /**
+   * @hidden
+   */
+  @InternalApi
   public WorldSnapshot {
     hosts = List.copyOf(hosts);
     nodes = List.copyOf(nodes);
@@ -81,7 +89,8 @@ public record WorldSnapshot(
         false,
         Duration.ZERO,
         Map.of(),
-        false);
+        false,
+        Optional.empty());
   }
 
   /** Creates the state of a world without failures. */
@@ -107,6 +116,15 @@ public record WorldSnapshot(
     return Environment.Service.LABEL.matches(labels) && shape.isKnown()
         ? Optional.of(ServiceStatus.of(this))
         : Optional.empty();
+  }
+
+  /**
+   * Returns the number of ranks, which in a service may leave gaps in the shape; empty if unknown.
+   */
+  public OptionalInt size() {
+    return shape.isKnown()
+        ? OptionalInt.of(replicas.map(table -> table.ranks().size()).orElse(shape.size()))
+        : OptionalInt.empty();
   }
 
   public WorldRef ref() {
@@ -135,7 +153,8 @@ public record WorldSnapshot(
         restartsLostRanks,
         gracePeriod,
         inputs,
-        isStopping);
+        isStopping,
+        replicas);
   }
 
   /**
@@ -159,7 +178,8 @@ public record WorldSnapshot(
         restartsLostRanks,
         gracePeriod,
         inputs,
-        isStopping);
+        isStopping,
+        replicas);
   }
 
   /**
@@ -193,6 +213,7 @@ public record WorldSnapshot(
         restartsLostRanks,
         gracePeriod,
         inputs,
-        isStopping);
+        isStopping,
+        replicas);
   }
 }

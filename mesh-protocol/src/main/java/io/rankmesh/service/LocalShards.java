@@ -4,8 +4,8 @@ import java.util.Set;
 
 /**
  * The shards of a service whose files are on one node's disk, for {@link
- * ServiceSpec#withLocalShards}. A shard is given by its rank in the service's shape without the
- * dimension of the replicas, such as {@code at.without("replica").rank()}.
+ * ServiceSpec#withLocalShards}. A shard is given by its number, which a preparation gets as {@code
+ * at.rank()}.
  *
  * <p>The mesh calls each method on a thread that it may block. Calls may run at the same time as
  * each other, and as the preparations of other shards. An exception is logged, and so is a call

@@ -44,8 +44,9 @@ public final class Preparation<P> {
   /**
    * Describes a preparation.
    *
-   * @param load returns the value for a rank. It may block its thread for any time, and is
-   *     interrupted when its value is no longer needed. An exception cancels the move.
+   * @param load returns the value for a shard, given its position in the shape. It may block its
+   *     thread for any time, and is interrupted when its value is no longer needed. An exception
+   *     cancels the move.
    * @param leaveTimeout how long a node that shuts down keeps serving while other nodes prepare its
    *     ranks. A load that takes longer than this may be overtaken by one on another node.
    * @throws IllegalArgumentException if the timeout is negative or longer than a day
@@ -60,8 +61,8 @@ public final class Preparation<P> {
    * @hidden
    */
   @InternalApi
-  public P load(Point rank) throws Exception {
-    return requireNonNull(load.apply(rank), "the preparation has returned null");
+  public P load(Point shard) throws Exception {
+    return requireNonNull(load.apply(shard), "the preparation has returned null");
   }
 
   public Duration leaveTimeout() {

@@ -8,6 +8,8 @@ import akka.annotation.InternalApi;
 import akka.japi.function.Function;
 import akka.japi.function.Function2;
 import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.internal.protocol.service.PerShard;
+import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
@@ -15,6 +17,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
+import java.util.function.IntUnaryOperator;
 
 /**
  * The declaration of a service, for {@code Mesh.service}. It corresponds to the {@code Entity} of
@@ -31,8 +35,6 @@ import java.util.function.Consumer;
  * @param <M> type of the messages that the members accept
  */
 public final class ServiceSpec<M> {
-  /** The most ranks of a service, so that a round of planning stays short. */
-  private static final int MAX_RANKS = 10_000;
 
   /** The largest size of a rank, so that no sum of sizes overflows. */
   private static final long MAX_MEMORY = 1L << 48;
@@ -51,10 +53,10 @@ public final class ServiceSpec<M> {
 
   /** What the {@code with} methods set. It does not change once a declaration has it. */
   private static final class Options<M> {
-    Optional<String> replicas = Optional.empty();
+    Optional<PerShard> replicas = Optional.empty();
     Optional<M> stopMessage = Optional.empty();
     OptionalInt maxOngoingAsks = OptionalInt.empty();
-    long memoryPerRank;
+    PerShard memoryPerRank = PerShard.all(0);
     Optional<LocalShards> localShards = Optional.empty();
     Duration returnTimeout = Duration.ZERO;
 
@@ -83,9 +85,10 @@ public final class ServiceSpec<M> {
               + id
               + ": the name is reserved; choose one other than system, user or proc_agent that does not start with \"host\"");
     }
-    if (!shape.isKnown() || shape.size() > MAX_RANKS) {
+    if (!shape.isKnown() || shape.size() > ServiceLayout.MAX_RANKS) {
       throw new IllegalArgumentException(
-          "service %s: its shape must have 1 to %s ranks, was %s".formatted(id, MAX_RANKS, shape));
+          "service %s: its shape must have 1 to %s shards, was %s"
+              .formatted(id, ServiceLayout.MAX_RANKS, shape));
     }
     this.id = id;
     this.shape = shape;
@@ -105,7 +108,8 @@ public final class ServiceSpec<M> {
    * Describes a service whose members start quickly.
    *
    * @param name the name of the world and of its members, {@code [A-Za-z_][A-Za-z0-9_-]*}
-   * @param shape such as {@code part=6}. The ranks spread over all nodes that declare the service.
+   * @param shape the shards, such as {@code part=6}. They spread over all nodes that declare the
+   *     service.
    * @param behavior creates the behaviour for each start of a member on this node, on the member's
    *     thread. It may block or throw.
    * @throws IllegalArgumentException if the name or shape is invalid
@@ -189,52 +193,95 @@ public final class ServiceSpec<M> {
   }
 
   /**
-   * Returns a copy in which one dimension of the shape holds replicas. The ranks that differ only
-   * in that dimension form a <em>shard</em>, so {@code shard=3,replica=2} has three shards of two.
+   * Returns a copy in which each shard has this many <em>replicas</em>: members on different nodes
+   * that each hold a copy of the shard. Preparations, members, handles and results still speak of
+   * shards.
    *
    * <ul>
+   *   <li>A cast or ask reaches each replica of a shard, and its result has one entry for the
+   *       shard. {@code Ask.asReplicaRead} asks only one replica.
    *   <li>A node runs at most one replica of each shard, so a cluster with too few nodes runs fewer
    *       replicas. They are in different zones whenever possible.
    *   <li>A planned move or restart of a shard's last serving replica waits until another one
    *       serves. A node that shuts down waits for that up to its {@link #leaveTimeout}.
-   *   <li>{@code ActorMesh.forKey} selects a shard, and {@code Ask.asReplicaRead} asks one replica
-   *       of each.
    * </ul>
    *
-   * <p>The mesh copies no state between replicas. Each member loads its shard, which is {@code
-   * spawn.point().without(dimension)}, and must follow the changes to it.
+   * <p>The mesh copies no state between replicas. Each member loads its shard, and must follow the
+   * changes to it. The replicas of a shard run at the same time, so none is its only writer.
    *
-   * @param dimension the same on all nodes, like the shape
-   * @throws IllegalArgumentException if the shape does not have the dimension
+   * <p>A new release may declare another number, which applies when all nodes declare it. {@code
+   * MeshAdmin.setReplicas} overrides it while the service runs. That needs a call of this method,
+   * even with the number 1, as a sign that several members of a shard may run together.
+   *
+   * @param replicas at least 1, and at most 10,000 for all shards together
+   * @throws IllegalArgumentException if the number is outside that range, or the shape has a
+   *     dimension called {@code replica}
    */
-  public ServiceSpec<M> withReplicas(String dimension) {
-    if (shape.dimensions().stream().noneMatch(each -> each.name().equals(dimension))) {
-      throw new IllegalArgumentException(
-          "service %s: its shape %s has no dimension %s for the replicas; add one, such as %s=2"
-              .formatted(id, shape, dimension, dimension));
-    }
-    return with(copy -> copy.replicas = Optional.of(dimension));
+  public ServiceSpec<M> withReplicas(int replicas) {
+    return withReplicas(_ -> replicas);
   }
 
   /**
-   * Returns a copy that declares how much memory each rank needs, like the request of a Kubernetes
-   * pod. A node then takes only as many ranks, of all its services, as fit into its {@code
-   * mesh.host.service-memory}, by default 75 % of its heap. A rank counts from the start of its
-   * load until its prepared value is closed. A rank that fits nowhere waits, and requests to it
-   * fail.
+   * Returns a copy with {@linkplain #withReplicas(int) replicas}, whose number depends on the
+   * shard.
    *
-   * <p>The mesh does not measure or enforce the size, so declare the peak of your largest shard. A
-   * new release may declare another size.
+   * @param replicasOfShard is called now, once for each shard from 0 on
+   */
+  public ServiceSpec<M> withReplicas(IntUnaryOperator replicasOfShard) {
+    if (shape.dimensions().stream().anyMatch(each -> each.name().equals(ServiceLayout.REPLICA))) {
+      throw new IllegalArgumentException(
+          "service %s: its shape must have only the shards, was %s; remove the dimension replica, and pass its size to withReplicas"
+              .formatted(id, shape));
+    }
+    PerShard replicas =
+        perShard("the number of replicas", replicasOfShard::applyAsInt, ServiceLayout.MAX_RANKS);
+    if (replicas.sum(shape.size()) > ServiceLayout.MAX_RANKS) {
+      throw new IllegalArgumentException(
+          "service %s: its shards may have %s replicas together, but have %s"
+              .formatted(id, ServiceLayout.MAX_RANKS, replicas.sum(shape.size())));
+    }
+    return with(copy -> copy.replicas = Optional.of(replicas));
+  }
+
+  private PerShard perShard(String what, IntToLongFunction valueOfShard, long max) {
+    return PerShard.of(
+        shape.size(),
+        shard -> {
+          long value = valueOfShard.applyAsLong(shard);
+          if (value < 1 || value > max) {
+            throw new IllegalArgumentException(
+                "service %s: %s must be 1 to %s, was %s for shard %s"
+                    .formatted(id, what, max, value, shard));
+          }
+          return value;
+        });
+  }
+
+  /**
+   * Returns a copy that declares how much memory each replica needs, like the request of a
+   * Kubernetes pod. A node then takes only as many ranks, of all its services, as fit into its
+   * {@code mesh.host.service-memory}, by default 75 % of its heap. A rank counts from the start of
+   * its load until its prepared value is closed. A rank that fits nowhere waits, and requests to it
+   * fail. The nodes fill to about the same share of their capacities.
+   *
+   * <p>The mesh does not measure or enforce the size, so declare its peak. A new release may
+   * declare another size.
    *
    * @param bytes from 1 to 2<sup>48</sup>
    * @throws IllegalArgumentException if the size is outside that range
    */
   public ServiceSpec<M> withMemoryPerRank(long bytes) {
-    if (bytes < 1 || bytes > MAX_MEMORY) {
-      throw new IllegalArgumentException(
-          "service %s: the memory per rank must be 1 to %s bytes, was %s"
-              .formatted(id, MAX_MEMORY, bytes));
-    }
+    return withMemoryPerRank(_ -> bytes);
+  }
+
+  /**
+   * Returns a copy that {@linkplain #withMemoryPerRank(long) declares the memory} of each shard's
+   * replicas, for shards that differ in size.
+   *
+   * @param bytesOfShard is called now, once for each shard from 0 on
+   */
+  public ServiceSpec<M> withMemoryPerRank(IntToLongFunction bytesOfShard) {
+    PerShard bytes = perShard("the memory per rank in bytes", bytesOfShard, MAX_MEMORY);
     return with(copy -> copy.memoryPerRank = bytes);
   }
 
@@ -256,7 +303,7 @@ public final class ServiceSpec<M> {
   /**
    * Returns a copy whose replicas wait for their node to return from a restart or a crash, instead
    * of loading elsewhere. A node that shuts down then leaves at once. <b>A shard has one replica
-   * fewer during the wait</b>, and requests to that replica fail.
+   * fewer during the wait.</b>
    *
    * <p>A replica waits only while another one of its shard serves on a node that stays. The wait
    * ends when a node joins in the place of the old one, whatever its address, or when the time is
@@ -290,8 +337,13 @@ public final class ServiceSpec<M> {
     return shape;
   }
 
-  /** Returns the name of the dimension that holds replicas, if there is one. */
-  public Optional<String> replicas() {
+  /**
+   * Returns the numbers of replicas; empty if the declaration has none.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public Optional<PerShard> replicas() {
     return options.replicas;
   }
 
@@ -305,8 +357,13 @@ public final class ServiceSpec<M> {
         .orElse(replicas().isPresent() ? LEAVE_TIMEOUT_OF_REPLICAS : Duration.ZERO);
   }
 
-  /** Returns the declared memory of a rank, in bytes; 0 if the ranks may fill any node. */
-  public long memoryPerRank() {
+  /**
+   * Returns the declared memory of a rank, in bytes; 0 if the ranks may fill any node.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public PerShard memoryPerRank() {
     return options.memoryPerRank;
   }
 

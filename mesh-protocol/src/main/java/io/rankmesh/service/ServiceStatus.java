@@ -5,18 +5,19 @@ import akka.annotation.InternalApi;
 import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.internal.protocol.service.ServiceLayout;
+import io.rankmesh.internal.protocol.service.ShardMap;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
  * Where the ranks of a service run, what they wait for, and how much room their nodes have.
  *
- * @param shards all shards, in order. In a service without replicas, each rank is a shard.
+ * @param shards all shards, in order
  * @param nodes the nodes that may run the service, by address; empty if the control plane could not
  *     be asked
  */
@@ -31,22 +32,35 @@ public record ServiceStatus(List<Shard> shards, List<ServiceNode> nodes) {
   /**
    * One shard of a service.
    *
-   * @param index its rank in the service's shape without the dimension of the replicas
+   * @param index its position in the service's shape
+   * @param wantedReplicas how many replicas it should have
+   * @param isOverridden whether {@code MeshAdmin.setReplicas} has set that number, instead of the
+   *     declarations
+   * @param replicas those that it has, which are more while it gives some up
    */
-  public record Shard(int index, ShardHealth health, List<Replica> replicas) {
+  public record Shard(
+      int index,
+      ShardHealth health,
+      int wantedReplicas,
+      boolean isOverridden,
+      List<Replica> replicas) {
     public Shard {
       replicas = List.copyOf(replicas);
     }
   }
 
   /**
-   * One rank of a service.
+   * One replica of a shard.
    *
+   * @param number tells it from the other replicas of its shard. A shard that has given some up may
+   *     have gaps in these numbers.
+   * @param rank its rank in the service's world, by which it can be restarted or moved
    * @param node where its member runs or loads; empty if it has none
    * @param zone the zone of that node
    * @param waitsFor why it has no place, or why its move or restart is held up
    */
   public record Replica(
+      int number,
       int rank,
       MemberState state,
       Optional<String> node,
@@ -65,22 +79,22 @@ public record ServiceStatus(List<Shard> shards, List<ServiceNode> nodes) {
     Map<String, String> zones = new HashMap<>();
     world.nodes().forEach(node -> node.zone().ifPresent(zone -> zones.put(node.node(), zone)));
     Map<Integer, WaitReason> waits = waits(world.problems().others());
-    List<Replica> ranks =
-        IntStream.range(0, world.shape().size())
-            .mapToObj(rank -> {
-              Optional<ProcInfo> proc = Optional.ofNullable(procs.get(rank));
-              return new Replica(
-                  rank,
-                  proc.map(MemberState::of).orElse(MemberState.MISSING),
-                  proc.map(ProcInfo::node),
-                  proc.map(ProcInfo::node).map(zones::get),
-                  Optional.ofNullable(waits.get(rank)));
-            })
-            .toList();
-    ServiceLayout layout = ServiceLayout.of(world.shape(), world.labels());
+    ShardMap shards = ShardMap.of(world);
+    IntFunction<Replica> replica =
+        rank -> {
+          Optional<ProcInfo> proc = Optional.ofNullable(procs.get(rank));
+          return new Replica(
+              shards.layout().replicaOf(rank),
+              rank,
+              proc.map(MemberState::of).orElse(MemberState.MISSING),
+              proc.map(ProcInfo::node),
+              proc.map(ProcInfo::node).map(zones::get),
+              Optional.ofNullable(waits.get(rank)));
+        };
     return new ServiceStatus(
-        IntStream.range(0, layout.shards().size())
-            .mapToObj(index -> shard(index, layout.ranksOf(index).mapToObj(ranks::get).toList()))
+        IntStream.range(0, shards.layout().shards())
+            .mapToObj(
+                index -> shard(shards, index, shards.ranksOf(index).mapToObj(replica).toList()))
             .toList(),
         world.nodes());
   }
@@ -97,9 +111,12 @@ public record ServiceStatus(List<Shard> shards, List<ServiceNode> nodes) {
     return waits;
   }
 
-  private static Shard shard(int index, List<Replica> replicas) {
+  private static Shard shard(ShardMap shards, int index, List<Replica> replicas) {
     long serving = replicas.stream().filter(each -> each.state() == MemberState.SERVING).count();
-    return new Shard(index, ShardHealth.of(serving, replicas.size()), replicas);
+    int wanted = shards.wanted(index);
+    boolean isOverridden =
+        shards.table().filter(table -> table.requested().get(index) > 0).isPresent();
+    return new Shard(index, ShardHealth.of(serving, wanted), wanted, isOverridden, replicas);
   }
 
   /** Returns the health of the worst shard. */

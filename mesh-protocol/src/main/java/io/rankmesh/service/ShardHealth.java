@@ -3,15 +3,12 @@ package io.rankmesh.service;
 import akka.annotation.ApiMayChange;
 import akka.annotation.InternalApi;
 
-/**
- * How many replicas of a shard serve, from the best state to the worst. In a service without
- * replicas, each rank is a shard of its own.
- */
+/** How many replicas of a shard serve, from the best state to the worst. */
 @ApiMayChange
 public enum ShardHealth {
-  /** All declared replicas serve. */
+  /** As many replicas serve as the shard should have. */
   COMPLETE,
-  /** Reads are answered, but by fewer replicas than declared. */
+  /** Reads are answered, but by fewer replicas. */
   UNDER_REPLICATED,
   /** No replica serves. */
   DOWN;
@@ -22,7 +19,7 @@ public enum ShardHealth {
    * @hidden
    */
   @InternalApi
-  public static ShardHealth of(long serving, long declared) {
-    return serving == declared ? COMPLETE : serving > 0 ? UNDER_REPLICATED : DOWN;
+  public static ShardHealth of(long serving, long wanted) {
+    return serving >= wanted ? COMPLETE : serving > 0 ? UNDER_REPLICATED : DOWN;
   }
 }

@@ -16,9 +16,9 @@ import java.util.Optional;
 public enum WaitReason {
   /** No other node that has declared the service is reachable and staying in the cluster. */
   NO_HOST("no other host is available; start a node that declares the service"),
-  /** A single rank needs more memory than the node has for all its services. */
+  /** One replica of the shard needs more memory than any node has for all its services. */
   TOO_LARGE(
-      "a rank declares more memory than a host's whole capacity; raise the heap or mesh.host.service-memory, or use more shards"),
+      "the shard is larger than any node; raise the heap or mesh.host.service-memory, or use more shards"),
   /** The nodes that could take the rank have too little memory left. */
   NO_ROOM("no host has room; add a node, or raise the heap or mesh.host.service-memory"),
   /** A node will have room when other ranks have left it. */

@@ -44,7 +44,7 @@ public record Point(Shape shape, int rank) {
 
   /**
    * Returns the point with the same coordinates in the shape {@linkplain Shape#without without} a
-   * dimension. Without the dimension of a service's replicas, that is the rank's shard.
+   * dimension.
    *
    * @throws IllegalArgumentException if the shape does not have the dimension
    */

@@ -15,6 +15,7 @@ import io.rankmesh.Mesh;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.agent.ProcAgent;
@@ -28,7 +29,7 @@ import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.service.MemberSetup;
 import io.rankmesh.internal.protocol.WorldUpdate;
-import io.rankmesh.internal.protocol.service.ServiceLayout;
+import io.rankmesh.internal.protocol.service.ShardMap;
 import io.rankmesh.internal.service.ServiceClient;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.settings.UnsupportedSettings;
@@ -45,6 +46,7 @@ import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.WorldUid;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +82,7 @@ final class LocalService<M> {
   private final ActorSystem<?> system;
   private final IntFunction<ServiceSpec<M>> specOfRank;
   private final ServiceSpec<M> spec;
+  private final ShardMap shards;
   private final ActorRef<SystemMessage> controlPlane;
   private final ServiceClient client;
   private final ActorMesh<M> handle;
@@ -100,6 +103,7 @@ final class LocalService<M> {
     Router.get(system).copyLocalMessages();
     this.specOfRank = specOfRank;
     this.spec = specOfRank.apply(0);
+    this.shards = ShardMap.of(spec);
     this.controlPlane =
         kit.spawn(Behaviors.receiveMessage(new Reporter()::onMessage), MeshProps.DEFAULT);
     Mesh mesh = Mesh.wrap(new ControlPlaneClient(system, controlPlane));
@@ -113,6 +117,10 @@ final class LocalService<M> {
   /** Returns the declaration of rank 0, whose name and shape are those of all ranks. */
   ServiceSpec<M> spec() {
     return spec;
+  }
+
+  ShardMap shards() {
+    return shards;
   }
 
   ActorMesh<M> handle() {
@@ -164,7 +172,7 @@ final class LocalService<M> {
             .map(preparation ->
                 () -> {
                   try {
-                    return preparation.load(own.shape().point(rank));
+                    return preparation.load(own.shape().point(shards.layout().shardOf(rank)));
                   } catch (Exception | Error e) {
                     prepared.completeExceptionally(e);
                     throw e;
@@ -288,12 +296,20 @@ final class LocalService<M> {
     private WorldSnapshot world() {
       return new WorldSnapshot(
           spec.id(),
-          spec.shape(),
+          WorldUid.NONE,
+          shards.worldShape(),
           new WorldStatus.Live(),
-          ServiceLayout.of(spec).labels(),
+          shards.worldLabels(),
+          List.of(),
           List.of(),
           List.copyOf(reported.values()),
-          List.of());
+          List.of(),
+          WorldProblems.none(),
+          false,
+          Duration.ZERO,
+          Map.of(),
+          false,
+          shards.table());
     }
   }
 }

@@ -6,9 +6,11 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.service.ServiceSpec;
 import io.rankmesh.topology.Shape;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -50,9 +52,7 @@ public final class TestActorMesh<M> implements AutoCloseable {
     this.service = new LocalService<>(kit, specOfRank);
     this.spec = service.spec();
     try {
-      for (int rank = 0; rank < spec.shape().size(); rank++) {
-        service.start(rank);
-      }
+      service.shards().ranks().stream().forEach(service::start);
     } catch (AssertionError e) {
       service.close();
       throw e;
@@ -67,7 +67,8 @@ public final class TestActorMesh<M> implements AutoCloseable {
    * @throws IllegalArgumentException if the service has replicas and local shards
    */
   public static <M> TestActorMesh<M> of(ActorTestKit kit, ServiceSpec<M> spec) {
-    if (spec.replicas().isPresent() && spec.localShards().isPresent()) {
+    if (spec.replicas().filter(replicas -> replicas.max() > 1).isPresent()
+        && spec.localShards().isPresent()) {
       throw new IllegalArgumentException(
           "service %s: the replicas of a shard would share their files; pass a function that gives each rank a declaration with a directory of its own"
               .formatted(spec.id()));
@@ -79,8 +80,9 @@ public final class TestActorMesh<M> implements AutoCloseable {
    * Runs the members of a service like {@link #of(ActorTestKit, ServiceSpec)}, but as if each rank
    * had a node of its own, for example with its own directory.
    *
-   * @param specOfRank returns the declaration for each start of a rank, always with the same name
-   *     and shape
+   * @param specOfRank returns the declaration for each start of a member, always with the same
+   *     name, shape and replicas. Its argument differs for each replica of each shard, and is 0 for
+   *     the first one.
    */
   public static <M> TestActorMesh<M> of(ActorTestKit kit, IntFunction<ServiceSpec<M>> specOfRank) {
     return new TestActorMesh<>(kit, specOfRank, List.of());
@@ -93,29 +95,28 @@ public final class TestActorMesh<M> implements AutoCloseable {
    * @throws IllegalArgumentException if the shape is invalid
    */
   public static <M> TestActorMesh<M> ofProbes(ActorTestKit kit, String shape, Class<M> messages) {
-    List<TestProbe<M>> probes = probes(kit, shape, messages);
+    List<TestProbe<M>> probes = probes(kit, Shape.parse(shape).size(), messages);
     return new TestActorMesh<>(kit, forwarding(shape, messages, probes), probes);
   }
 
   /**
-   * Creates a mesh with a {@link #probe} on each rank, and with {@linkplain
-   * ServiceSpec#withReplicas replicas}. A read goes to any replica of a shard, unless you {@link
-   * #kill} the others.
+   * Creates a mesh with a {@link #probe} for each {@linkplain ServiceSpec#withReplicas(int)
+   * replica} of each shard. A read goes to any replica of a shard, unless you {@link #kill} the
+   * others.
    *
-   * @param replicas the dimension of the shape that holds the replicas
-   * @throws IllegalArgumentException if the shape is invalid, or lacks that dimension
+   * @param replicas of each shard
+   * @throws IllegalArgumentException if the shape is invalid, or the number of replicas is
    */
   public static <M> TestActorMesh<M> ofProbes(
-      ActorTestKit kit, String shape, String replicas, Class<M> messages) {
-    List<TestProbe<M>> probes = probes(kit, shape, messages);
-    return new TestActorMesh<>(
-        kit, forwarding(shape, messages, probes).withReplicas(replicas), probes);
+      ActorTestKit kit, String shape, int replicas, Class<M> messages) {
+    List<TestProbe<M>> probes = new ArrayList<>();
+    ServiceSpec<M> spec = forwarding(shape, messages, probes).withReplicas(replicas);
+    probes.addAll(probes(kit, spec.shape().size() * replicas, messages));
+    return new TestActorMesh<>(kit, spec, probes);
   }
 
-  private static <M> List<TestProbe<M>> probes(ActorTestKit kit, String shape, Class<M> messages) {
-    return Stream.generate(() -> kit.createTestProbe(messages))
-        .limit(Shape.parse(shape).size())
-        .toList();
+  private static <M> List<TestProbe<M>> probes(ActorTestKit kit, int count, Class<M> messages) {
+    return Stream.generate(() -> kit.createTestProbe(messages)).limit(count).toList();
   }
 
   private static <M> ServiceSpec<M> forwarding(
@@ -124,7 +125,9 @@ public final class TestActorMesh<M> implements AutoCloseable {
         "probes-" + NAMES.incrementAndGet(),
         shape,
         messages,
-        spawn -> Behaviors.monitor(messages, probes.get(spawn.rank()).ref(), Behaviors.ignore()));
+        spawn ->
+            Behaviors.monitor(
+                messages, probes.get(spawn.proc().rank().value()).ref(), Behaviors.ignore()));
   }
 
   /** Returns the handle for the code under test. */
@@ -133,43 +136,70 @@ public final class TestActorMesh<M> implements AutoCloseable {
   }
 
   /**
-   * Returns the probe that receives the messages for a rank, also after a {@link #restart}.
+   * Returns the probe that receives the messages for a shard, also after a {@link #restart}. With
+   * replicas, it is that of replica 0.
    *
    * @throws IllegalStateException if the members are behaviours
-   * @throws IndexOutOfBoundsException if the rank does not exist
+   * @throws IndexOutOfBoundsException if the shard does not exist
    */
-  public TestProbe<M> probe(int rank) {
+  public TestProbe<M> probe(int shard) {
+    return probe(shard, 0);
+  }
+
+  /** Returns the {@linkplain #probe(int) probe} of one replica of a shard. */
+  public TestProbe<M> probe(int shard, int replica) {
     if (probes.isEmpty()) {
       throw new IllegalStateException(
           spec + ": its members are behaviours; create the mesh with ofProbes");
     }
-    return probes.get(checked(rank));
+    return probes.get(rankOf(shard, replica));
   }
 
   /**
-   * Lets a rank be missing, as after the crash of its node. The asks that it has begun fail. Other
-   * messages wait for a {@link #restart}, so an ask fails only at its timeout. A read goes to
-   * another replica at once. Does nothing if the rank is missing already.
+   * Lets a shard be missing, as after the crash of all its nodes. The asks that it has begun fail.
+   * Other messages wait for a {@link #restart}, so an ask fails only at its timeout. Does nothing
+   * if the shard is missing already.
    *
-   * @throws IndexOutOfBoundsException if the rank does not exist
+   * @throws IndexOutOfBoundsException if the shard does not exist
    */
-  public void kill(int rank) {
-    service.kill(checked(rank));
+  public void kill(int shard) {
+    ranksOf(shard).forEach(service::kill);
+  }
+
+  /** {@linkplain #kill(int) Kills} one replica of a shard. A read goes to another one at once. */
+  public void kill(int shard, int replica) {
+    service.kill(rankOf(shard, replica));
   }
 
   /**
-   * Starts a new member on a rank, with a new preparation, and waits until it serves. A rank that
-   * is running is {@linkplain #kill killed} first.
+   * Starts a new member for each replica of a shard, with a new preparation, and waits until they
+   * serve. Those that are running are {@linkplain #kill killed} first.
    *
-   * @throws IndexOutOfBoundsException if the rank does not exist
+   * @throws IndexOutOfBoundsException if the shard does not exist
    */
-  public void restart(int rank) {
-    kill(rank);
-    service.start(rank);
+  public void restart(int shard) {
+    kill(shard);
+    ranksOf(shard).forEach(service::start);
   }
 
-  private int checked(int rank) {
-    return spec.shape().point(rank).rank();
+  /** {@linkplain #restart(int) Restarts} one replica of a shard. */
+  public void restart(int shard, int replica) {
+    kill(shard, replica);
+    service.start(rankOf(shard, replica));
+  }
+
+  private IntStream ranksOf(int shard) {
+    return service.shards().ranksOf(spec.shape().point(shard).rank());
+  }
+
+  private int rankOf(int shard, int replica) {
+    int[] ranks = ranksOf(shard).toArray();
+    if (replica < 0 || replica >= ranks.length) {
+      throw new IndexOutOfBoundsException(
+          "%s: shard %s has the replicas 0 to %s, and not %s"
+              .formatted(spec, shard, ranks.length - 1, replica));
+    }
+    return ranks[replica];
   }
 
   /** Kills all ranks. Their prepared values are closed, as they are when the kit shuts down. */

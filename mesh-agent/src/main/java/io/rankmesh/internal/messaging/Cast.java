@@ -138,23 +138,67 @@ public final class Cast {
   public void send(Consumer<Undeliverable> onReturned, Executor executor) {
     Consumer<ReturnedMessage> handler = guarded(onReturned);
     Executor caller = thisThreadOr(executor);
-    send(message -> caller.execute(() -> handler.accept(named(message))));
+    send(awaited(), message -> caller.execute(() -> handler.accept(named(message))));
   }
 
   /**
    * Sends the envelopes like {@link #send(Consumer, Executor)}, and returns their {@link Outcome}.
    */
   public CompletableFuture<Done> deliver(Consumer<Undeliverable> onReturned, Executor executor) {
+    int[] awaited = awaited();
     Outcome outcome =
         new Outcome(
-            router, receivers.size(), this::named, guarded(onReturned), thisThreadOr(executor));
-    send(outcome);
+            router, awaited.length, this::named, guarded(onReturned), thisThreadOr(executor));
+    send(awaited, outcome);
     return outcome.future();
   }
 
-  private void send(Outgoing.Listener listener) {
+  /** Returns the positions of the receivers whose outcomes count, in ascending order. */
+  private int[] awaited() {
+    int[] all = receivers.positions();
+    int[] awaited =
+        receivers.groups().isEmpty()
+            ? all
+            : IntStream.of(all).filter(position -> !receivers.isDispensable(position)).toArray();
+    return awaited.length == 0 ? all : awaited; // the state may change between two receivers
+  }
+
+  private void send(int[] awaited, Outgoing.Listener listener) {
     Labels trace = Trace.current().headers();
-    send(receivers.positions(), Router.CLIENT, trace, Optional.empty(), listener);
+    Outgoing.Listener outcome =
+        receivers.groups().isEmpty() ? listener : new ToReplicas(receivers, listener);
+    send(awaited, Router.CLIENT, trace, Optional.empty(), outcome);
+    if (awaited.length < receivers.size()) {
+      int[] others =
+          IntStream.range(0, receivers.size())
+              .filter(position -> Arrays.binarySearch(awaited, position) < 0)
+              .toArray();
+      send(others, Router.CLIENT, trace, Optional.empty(), _ -> {});
+    }
+  }
+
+  /** Takes a message for delivered if the sender can by now do without its replica. */
+  private record ToReplicas(Receivers receivers, Outgoing.Listener listener)
+      implements Outgoing.Listener {
+    @Override
+    public void onBegun() {
+      listener.onBegun();
+    }
+
+    @Override
+    public void onReturned(ReturnedMessage message) {
+      int rank = message.destination().owner().owner().rank().value();
+      if (receivers.isDispensable(receivers.position(rank))) {
+        listener.onBegun();
+      } else {
+        listener.onReturned(message);
+      }
+    }
+
+    @Override
+    public boolean isAwaited() {
+      return listener.isAwaited();
+    }
   }
 
   /**
@@ -183,9 +227,16 @@ public final class Cast {
     }
     // A message that has to wait keeps only its serialized form, because the memory limits count
     // only serialized bytes.
-    return router
-        .outbox()
-        .post(receivers, located.locations(), positions, envelopes, this::bodyOn, onOtherNode);
+    List<Receipt> receipts =
+        router
+            .outbox()
+            .post(receivers, located.locations(), positions, envelopes, this::bodyOn, onOtherNode);
+    for (int i = 0; i < positions.length; i++) {
+      if (receivers.isDispensable(positions[i])) {
+        receivers.directory().onDispensable(receipts.get(i), envelopes.get(i).size());
+      }
+    }
+    return receipts;
   }
 
   private Message messageFor(int position) {

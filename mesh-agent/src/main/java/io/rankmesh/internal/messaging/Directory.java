@@ -23,6 +23,14 @@ public interface Directory {
     return "its member is not running";
   }
 
+  /** Returns whether a replica is among those whose failure fails a message to its shard. */
+  default boolean isRequired(int rank) {
+    return true;
+  }
+
+  /** Notes a message for which nobody waits, so that the directory can limit their memory. */
+  default void onDispensable(Receipt message, long sizeBytes) {}
+
   /** Requests the current locations from the control plane. Called while messages wait. */
   default void refresh() {}
 

@@ -306,7 +306,11 @@ public final class MailboxPort implements InboundPort {
     @Override
     public final Optional<CastPoint> cast() {
       int rank = envelope.destination().owner().owner().rank().value();
-      return envelope.headers().cast().map(slice -> new CastPoint(slice, slice.rankOf(rank)));
+      // The slice of a cast to a service has shards.
+      return envelope
+          .headers()
+          .cast()
+          .map(slice -> new CastPoint(slice, slice.rankOf(rank % slice.base().size())));
     }
 
     @Override

@@ -19,12 +19,14 @@ import java.util.stream.IntStream;
  *
  * @param slice empty if the ranks do not form a slice
  * @param ranks the rank in the world for each position; sorted if there is no slice
+ * @param groups present for the replicas of a service, whose slice has shards
  */
 public record Receivers(
     Directory directory,
     Optional<Slice> slice,
     int[] ranks,
     List<Target> inboxes,
+    Optional<ReplicaGroups> groups,
     AtomicReference<Located> cache) {
 
   /**
@@ -33,19 +35,38 @@ public record Receivers(
    */
   record Located(Optional<?> version, List<Location> locations, List<Target> targets) {}
 
-  private Receivers(Directory directory, Optional<Slice> slice, int[] ranks, List<Target> inboxes) {
-    this(directory, slice, ranks, inboxes, new AtomicReference<>());
+  private Receivers(
+      Directory directory,
+      Optional<Slice> slice,
+      int[] ranks,
+      List<Target> inboxes,
+      Optional<ReplicaGroups> groups) {
+    this(directory, slice, ranks, inboxes, groups, new AtomicReference<>());
   }
 
   public static Receivers of(Directory directory, WorldId world, String actor, Slice slice) {
     int[] ranks = new int[slice.size()];
     Arrays.setAll(ranks, slice::baseRank);
-    return new Receivers(directory, Optional.of(slice), ranks, inboxes(world, actor, ranks));
+    return new Receivers(
+        directory, Optional.of(slice), ranks, inboxes(world, actor, ranks), Optional.empty());
+  }
+
+  /** Returns replicas of some shards of a service. */
+  public static Receivers of(
+      Directory directory, WorldId service, Slice shards, ReplicaGroups groups) {
+    int[] ranks = groups.ranks();
+    return new Receivers(
+        directory,
+        Optional.of(shards),
+        ranks,
+        inboxes(service, service.name(), ranks),
+        Optional.of(groups));
   }
 
   public static Receivers of(Directory directory, WorldId world, String actor, IntStream ranks) {
     int[] sorted = ranks.sorted().toArray();
-    return new Receivers(directory, Optional.empty(), sorted, inboxes(world, actor, sorted));
+    return new Receivers(
+        directory, Optional.empty(), sorted, inboxes(world, actor, sorted), Optional.empty());
   }
 
   private static List<Target> inboxes(WorldId world, String actor, int[] ranks) {
@@ -80,7 +101,23 @@ public record Receivers(
 
   /** Returns the position of the actor on a rank of the world; negative if there is none. */
   public int position(int rank) {
+    if (groups.isPresent()) {
+      return groups.get().position(rank);
+    }
     return slice.isPresent() ? slice.get().rankOf(rank) : Arrays.binarySearch(ranks, rank);
+  }
+
+  /**
+   * Returns whether the sender can do without the receiver at a position: it is a replica that is
+   * not required now, and another receiver of its shard is.
+   */
+  public boolean isDispensable(int position) {
+    if (groups.isEmpty() || directory.isRequired(ranks[position])) {
+      return false;
+    }
+    int group = groups.get().groupOf(position);
+    return IntStream.range(groups.get().start(group), groups.get().end(group))
+        .anyMatch(other -> directory.isRequired(ranks[other]));
   }
 
   /** Returns the location and the target of the actor at each position. */
@@ -122,6 +159,7 @@ public record Receivers(
         directory,
         slice,
         ranks,
-        inboxes.stream().map(to -> new Target(to.port(), to.incarnation(), lane)).toList());
+        inboxes.stream().map(to -> new Target(to.port(), to.incarnation(), lane)).toList(),
+        groups);
   }
 }

@@ -28,8 +28,8 @@ public sealed interface AskMessages<M, R> {
 
   /**
    * Returns this request with each message created for the recipient's group instead of its
-   * position. A read uses it to create the messages by shard. A request with one message for all is
-   * unchanged.
+   * position. A service uses it to create the messages by shard. A request with one message for all
+   * is unchanged.
    */
   default AskMessages<M, R> byGroup(IntUnaryOperator groupOf) {
     return this;
@@ -82,6 +82,11 @@ public sealed interface AskMessages<M, R> {
     @Override
     public Class<R> replies() {
       return request.replies();
+    }
+
+    @Override
+    public AskMessages<M, R> byGroup(IntUnaryOperator groupOf) {
+      return new Measured<>(request.byGroup(groupOf), onSent);
     }
 
     @Override

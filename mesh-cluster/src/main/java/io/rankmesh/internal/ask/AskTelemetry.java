@@ -80,7 +80,7 @@ public final class AskTelemetry {
     long now = System.nanoTime();
     for (int position : positions) {
       sentAt[position] = now;
-      if (hasSent) {
+      if (hasSent && !receivers.isDispensable(position)) {
         hedges++;
         observers.forEach(ServiceObserver::onHedge);
       }
@@ -106,8 +106,10 @@ public final class AskTelemetry {
       void observe(int position, Reply<R> reply) {
         int rank = receivers.ranks()[position];
         if (reply instanceof Reply.Failure<R> failure) {
-          span.addFailure(rank, failure.cause());
-          observers.forEach(observer -> observer.onFailure(rank, failure.cause()));
+          if (!receivers.isDispensable(position)) {
+            span.addFailure(rank, failure.cause());
+            observers.forEach(observer -> observer.onFailure(rank, failure.cause()));
+          }
         } else {
           long nanos = repliedAt[position] - sentAt[position];
           observers.forEach(observer -> observer.onReply(rank, nanos));

@@ -10,12 +10,16 @@ import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.protocol.Change;
 import io.rankmesh.internal.protocol.Change.Generation;
 import io.rankmesh.internal.protocol.ChangeReply;
+import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.SliceName;
+import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldRef;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
@@ -67,6 +71,39 @@ public record ChangeRequests(ControlPlaneClient client) {
 
   private static List<ProcInfo> procs(CachedWorld world, RankSet ranks) {
     return ranks.stream().mapToObj(world::rank).flatMap(rank -> rank.proc().stream()).toList();
+  }
+
+  /**
+   * Sets the number of replicas, and waits until it is stored.
+   *
+   * @param shard empty for all
+   * @param replicas empty for the declared number
+   */
+  public CompletableFuture<Done> setReplicas(
+      WorldId service, OptionalInt shard, Optional<Integer> replicas) {
+    if (shard.orElse(0) < 0 || shard.orElse(0) >= ServiceLayout.MAX_RANKS) {
+      return CompletableFuture.failedFuture(
+          new MeshException(
+              "service %s: there is no shard %s".formatted(service, shard.getAsInt())));
+    }
+    RankSet selected = RankSet.of(shard.stream());
+    ChangeCompleted goal =
+        new ChangeCompleted(
+            "service " + service,
+            "change of replicas",
+            client.commands().line("world show", service),
+            idleTimeout(List.of()));
+    return new WorldLookup(client)
+        .find(service)
+        .thenCompose(found ->
+            new FeatureGate(
+                    client,
+                    "setting the replicas of service " + service,
+                    Change.SetReplicas.REVISION)
+                .await(client.settings().controlPlaneTimeout())
+                .thenCompose(
+                    _ -> apply(new Change.SetReplicas(found.ref(), selected, replicas), goal)))
+        .thenApply(_ -> Done.getInstance());
   }
 
   /** Drains a host, and waits until it has shut down. */

@@ -6,11 +6,12 @@ import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.ask.Fanout;
 import io.rankmesh.internal.ask.ReplySink;
-import io.rankmesh.internal.protocol.service.ServiceLayout;
+import io.rankmesh.internal.messaging.Receivers;
+import io.rankmesh.internal.messaging.ReplicaGroups;
 import io.rankmesh.internal.service.core.ReplicaSet;
-import io.rankmesh.topology.Slice;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -43,8 +44,8 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
    */
   private static final Duration QUICK_READ = Duration.ofSeconds(2);
 
-  private final Slice slice;
-  private final ServiceLayout layout;
+  private final Receivers receivers;
+  private final ReplicaGroups groups;
   private final IntFunction<Optional<String>> servingNode;
   private final IntPredicate isFailing;
   private final ReplySink<R, T> sink;
@@ -59,7 +60,7 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
   /**
    * Creates a read of the shards in a slice of a service.
    *
-   * @param layout that of the slice's own shape
+   * @param receivers their replicas
    * @param replicasOf returns the replicas to which a rank of the world belongs
    * @param servingNode returns the node of a rank of the world; empty if its member is known not to
    *     serve
@@ -67,21 +68,21 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
    * @param sink gets the results by the positions of the shards in the slice
    */
   public ReplicaRead(
-      Slice slice,
-      ServiceLayout layout,
+      Receivers receivers,
       IntFunction<ReplicaSet> replicasOf,
       IntFunction<Optional<String>> servingNode,
       IntPredicate isFailing,
       ReplySink<R, T> sink) {
-    this.slice = slice;
-    this.layout = layout;
+    this.receivers = receivers;
+    this.groups = receivers.groups().orElseThrow();
     this.servingNode = servingNode;
     this.isFailing = isFailing;
     this.sink = sink;
-    this.undecided = layout.shards().size();
+    this.undecided = groups.count();
     this.shards = new ArrayList<>(undecided);
     for (int index = 0; index < undecided; index++) {
-      List<Integer> ranks = layout.ranksOf(index).map(slice::baseRank).boxed().toList();
+      List<Integer> ranks =
+          Arrays.stream(receivers.ranks(), groups.start(index), groups.end(index)).boxed().toList();
       shards.add(new Shard(index, ranks, replicasOf.apply(ranks.get(0))));
     }
   }
@@ -127,7 +128,7 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
 
   @Override
   public void onReply(int position, Reply<R> reply) {
-    Shard shard = shards.get(layout.shardOf(position));
+    Shard shard = shards.get(groups.groupOf(position));
     for (Attempt attempt : shard.attempts) {
       if (attempt.position == position) {
         attempt.end(reply);
@@ -220,7 +221,7 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
     void probe() {
       for (int rank : isPartlyServing ? List.copyOf(untried) : List.<Integer>of()) {
         if (isFailing.test(rank) && replicas.tryProbe(rank, outlet().now())) {
-          int position = slice.rankOf(rank);
+          int position = receivers.position(rank);
           untried.remove(Integer.valueOf(rank));
           outlet().send(position);
           // The first value does not withdraw it, because that could always come before its turn.
@@ -287,6 +288,9 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
       if (isRepeated && attempts.stream().noneMatch(it -> it.hasErred() || it.isSkipped())) {
         replicas.onDoubleFailure(outlet().now());
       }
+      boolean hasRequiredFailure =
+          attempts.stream()
+              .anyMatch(it -> it.result.isPresent() && !receivers.isDispensable(it.position));
       List<Reply.Failure<R>> failures =
           attempts.stream()
               .sorted(
@@ -295,6 +299,10 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
                       .thenComparing(it -> !it.hasThrown())
                       .thenComparing(it -> !it.isSkipped())
                       .thenComparing(it -> !it.hasErred()))
+              .filter(it ->
+                  it.hasFailedAtMember()
+                      || !receivers.isDispensable(it.position)
+                      || !hasRequiredFailure)
               .flatMap(attempt -> attempt.result.stream())
               .map(result -> (Reply.Failure<R>) result)
               .toList();
@@ -332,7 +340,7 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
     Attempt(Shard shard, int rank) {
       this.shard = shard;
       this.rank = rank;
-      this.position = slice.rankOf(rank);
+      this.position = receivers.position(rank);
     }
 
     void onRefused() {

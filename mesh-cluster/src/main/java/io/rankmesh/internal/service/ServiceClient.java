@@ -25,7 +25,6 @@ import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldCause;
-import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
@@ -41,15 +40,17 @@ import io.rankmesh.internal.messaging.Directory;
 import io.rankmesh.internal.messaging.Directory.Location;
 import io.rankmesh.internal.messaging.Directory.Location.Restart;
 import io.rankmesh.internal.messaging.Outbox;
+import io.rankmesh.internal.messaging.Receipt;
 import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.internal.protocol.service.PerShard;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
+import io.rankmesh.internal.protocol.service.ShardMap;
 import io.rankmesh.internal.service.core.ReplicaSet;
 import io.rankmesh.internal.telemetry.service.ObservedService;
 import io.rankmesh.internal.telemetry.service.ServiceObserver;
 import io.rankmesh.internal.telemetry.service.ServiceTelemetry;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.service.MemberState;
-import io.rankmesh.service.ServiceSpec;
 import io.rankmesh.service.ServiceStatus;
 import io.rankmesh.service.ShardHealth;
 import io.rankmesh.service.WaitReason;
@@ -63,6 +64,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,8 +75,15 @@ import org.slf4j.LoggerFactory;
 public final class ServiceClient implements Directory, ObservedService {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceClient.class);
 
-  private final ServiceSpec<?> declaration;
+  private final WorldId id;
   private final ServiceLayout layout;
+
+  /** The replicas that this node expects while it does not know the service's world. */
+  private final ShardMap expected;
+
+  private volatile @Nullable ShardMap possible; // computed on first use
+
+  private final Backlog backlog = new Backlog();
   private final WorldWatch watch;
   private final Router router;
   private final boolean isInCluster;
@@ -86,17 +95,22 @@ public final class ServiceClient implements Directory, ObservedService {
   /** The nodes that the cluster reports as unreachable, by their uids. */
   private final Map<Long, Address> unreachable = new ConcurrentHashMap<>();
 
-  private ServiceClient(ControlPlaneClient client, ServiceSpec<?> declaration) {
-    this.declaration = declaration;
-    this.layout = ServiceLayout.of(declaration);
-    this.watch = WorldWatch.ofName(client, declaration.id());
+  private ServiceClient(ControlPlaneClient client, WorldId id, ShardMap expected) {
+    this.id = id;
+    this.layout = expected.layout();
+    this.expected = expected;
+    this.watch = WorldWatch.ofName(client, id);
     this.router = Router.get(client.system());
     this.isInCluster = cluster().isPresent();
   }
 
-  /** Subscribes to a service. */
-  public static ServiceClient start(ControlPlaneClient client, ServiceSpec<?> declaration) {
-    ServiceClient service = new ServiceClient(client, declaration);
+  /**
+   * Subscribes to a service.
+   *
+   * @param expected its layout, and the replicas that it is likely to have
+   */
+  public static ServiceClient start(ControlPlaneClient client, WorldId id, ShardMap expected) {
+    ServiceClient service = new ServiceClient(client, id, expected);
     service.watch.add(service::onChange);
     ServiceTelemetry.get(client.system()).add(service);
     service.watch.start();
@@ -117,14 +131,6 @@ public final class ServiceClient implements Directory, ObservedService {
   public static boolean isService(WorldClient world) {
     return of(world).isPresent()
         || Environment.Service.LABEL.matches(world.watch().state().summary().labels());
-  }
-
-  /** Returns the dimension of a world that holds replicas, if it is a service that has one. */
-  public static Optional<String> replicaDimension(WorldClient world) {
-    return of(world)
-        .map(ServiceClient::layout)
-        .orElseGet(() -> ServiceLayout.of(world.shape(), world.watch().state().summary().labels()))
-        .replicas();
   }
 
   private Optional<Cluster> cluster() {
@@ -210,13 +216,65 @@ public final class ServiceClient implements Directory, ObservedService {
     return Behaviors.same();
   }
 
-  /** Returns the first declaration of the service on this node. */
-  public ServiceSpec<?> declaration() {
-    return declaration;
-  }
-
   public ServiceLayout layout() {
     return layout;
+  }
+
+  /**
+   * Returns the replicas to which a message goes now. The object stays the same until they change.
+   */
+  public ShardMap addressees() {
+    return watch.state().isCreated() ? current() : possible();
+  }
+
+  /**
+   * Returns every replica that a service of which nothing is known may have. The messages for those
+   * that it turns out to lack are dropped.
+   */
+  private ShardMap possible() {
+    ShardMap all = possible;
+    if (all == null) {
+      Optional<PerShard> most =
+          expected
+              .table()
+              .map(table ->
+                  PerShard.all(
+                      Math.max(ServiceLayout.MAX_REQUESTED_REPLICAS, table.declared().max())));
+      all = ShardMap.of(layout, most);
+      possible = all;
+    }
+    return all;
+  }
+
+  /**
+   * Returns the replicas of the running service, or the expected ones while it has no world that
+   * fits.
+   */
+  public ShardMap current() {
+    return watch
+        .state()
+        .shards()
+        .filter(running -> running.layout().equals(layout))
+        .orElse(expected);
+  }
+
+  @Override
+  public boolean isRequired(int rank) {
+    ShardMap shards = current();
+    return shards.contains(rank) && !shards.isOptional(rank);
+  }
+
+  /** Returns whether the service has a rank, as far as this node knows. */
+  @Override
+  public boolean hasRank(int rank) {
+    return current().contains(rank);
+  }
+
+  @Override
+  public void onDispensable(Receipt message, long sizeBytes) {
+    if (watch.state().isCreated()) {
+      backlog.add(message, sizeBytes);
+    }
   }
 
   /** Returns what this node has learned about the replicas of a rank's shard. */
@@ -225,9 +283,13 @@ public final class ServiceClient implements Directory, ObservedService {
         layout.shardOf(rank), first -> new ReplicaSet(AwakeClock.nanos()));
   }
 
-  /** Returns the node of a rank, unless its member is missing, unreachable, loading or failing. */
+  /**
+   * Returns the node of a rank, unless its member is missing, unreachable, loading, failing or
+   * optional.
+   */
   public Optional<String> servingNode(int rank) {
     return running(watch.state().rank(rank))
+        .filter(_ -> isRequired(rank))
         .filter(proc -> MemberState.of(proc) == MemberState.SERVING)
         .map(ProcInfo::node);
   }
@@ -240,26 +302,24 @@ public final class ServiceClient implements Directory, ObservedService {
 
   @Override
   public WorldId id() {
-    return declaration.id();
+    return id;
   }
 
   @Override
   public int size() {
-    return layout().shape().size();
+    return current().ranks().end();
   }
 
   @Override
   public int countShards(ShardHealth health) {
     return (int)
-        IntStream.range(0, layout().shards().size())
-            .filter(shard -> healthOf(shard) == health)
-            .count();
+        IntStream.range(0, layout.shards()).filter(shard -> healthOf(shard) == health).count();
   }
 
   private ShardHealth healthOf(int shard) {
-    long serving =
-        layout().ranksOf(shard).filter(rank -> state(rank) == MemberState.SERVING).count();
-    return ShardHealth.of(serving, layout().replicaCount());
+    ShardMap shards = current();
+    long serving = shards.ranksOf(shard).filter(rank -> state(rank) == MemberState.SERVING).count();
+    return ShardHealth.of(serving, shards.wanted(shard));
   }
 
   @Override
@@ -289,6 +349,12 @@ public final class ServiceClient implements Directory, ObservedService {
     if (conflictWith(change.before()).isEmpty()) {
       conflictWith(change.after()).ifPresent(conflict -> LOG.error("{}", conflict));
     }
+    if (!change.before().shards().equals(change.after().shards())) {
+      router.telemetry().of(id).forEach(ServiceObserver::onReplicasChanged);
+      if (current().table().filter(table -> !table.optional().isEmpty()).isEmpty()) {
+        backlog.forget();
+      }
+    }
     // Tell the links the uid of each proc's node. If a node has restarted at the same
     // address, the link to it is still closed.
     change.ranks().stream()
@@ -314,6 +380,9 @@ public final class ServiceClient implements Directory, ObservedService {
     Optional<FailureCause> conflict = conflictWith(world);
     if (conflict.isPresent()) {
       return new Location.Gone(conflict.get());
+    }
+    if (!hasRank(member.owner().rank().value())) {
+      return new Location.Gone(new MemberUnavailable("its shard has no such replica"));
     }
     CachedRank rank = world.rank(member.owner().rank().value());
     return running(rank)
@@ -367,7 +436,7 @@ public final class ServiceClient implements Directory, ObservedService {
   @Override
   public String nameOf(ActorId member) {
     Optional<ProcInfo> proc = watch.state().rank(member.owner().rank().value()).proc();
-    return layout.nameOf(member.owner(), proc.map(ProcInfo::node));
+    return layout.nameOf(member.owner(), current().hasReplicas(), proc.map(ProcInfo::node));
   }
 
   @Override
@@ -400,24 +469,26 @@ public final class ServiceClient implements Directory, ObservedService {
   }
 
   private Optional<FailureCause> conflictWith(CachedWorld world) {
-    WorldSnapshot running = world.summary();
     if (!world.isCreated()) {
       return Optional.empty();
     }
-    if (!Environment.Service.LABEL.matches(running.labels())) {
+    if (world.shards().isEmpty()) {
       return refusal(
           "a world that is not a service has this name; stop that world, or rename the service");
     }
-    ServiceLayout actual = ServiceLayout.of(running.shape(), running.labels());
+    ServiceLayout actual = world.shards().get().layout();
+    if (actual.foreignReplicas().isPresent()) {
+      return refusal(ServiceLayout.FOREIGN_REPLICAS);
+    }
     return actual.equals(layout)
         ? Optional.empty()
         : refusal(
             "this node declares the shape %s, but the service runs with %s; declare that shape, or use a new name for a new shape"
-                .formatted(layout, actual));
+                .formatted(layout.shape(), actual.shape()));
   }
 
   private Optional<FailureCause> refusal(String why) {
-    return Optional.of(new MemberUnavailable("service " + declaration.id() + ": " + why));
+    return Optional.of(new MemberUnavailable("service " + id + ": " + why));
   }
 
   /** Renews the subscription early, because a new control plane sends no updates before that. */

@@ -6,19 +6,23 @@ import io.rankmesh.service.ServiceStatus;
 import io.rankmesh.service.ServiceStatus.Replica;
 import io.rankmesh.service.ServiceStatus.Shard;
 import io.rankmesh.service.ShardHealth;
+import io.rankmesh.topology.RankSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Renders the shards and nodes of a service for a terminal. */
 final class ServiceText {
   private ServiceText() {}
 
   static String of(ServiceStatus service) {
-    return Words.blocks(List.of(summary(service), nodes(service), replicas(service)));
+    return Words.blocks(
+        List.of(summary(service), overrides(service), nodes(service), replicas(service)));
   }
 
   private static String summary(ServiceStatus service) {
-    return "%s: %s complete, %s with fewer replicas than declared, %s down"
+    return "%s: %s complete, %s with too few replicas, %s down"
         .formatted(
             Words.count(service.shards().size(), "shard"),
             count(service, ShardHealth.COMPLETE),
@@ -26,17 +30,39 @@ final class ServiceText {
             count(service, ShardHealth.DOWN));
   }
 
+  /** Names the shards whose numbers no release will change. */
+  private static String overrides(ServiceStatus service) {
+    return service.shards().stream()
+        .filter(Shard::isOverridden)
+        .collect(
+            Collectors.groupingBy(
+                Shard::wantedReplicas,
+                TreeMap::new,
+                Collectors.mapping(Shard::index, Collectors.toList())))
+        .entrySet()
+        .stream()
+        .map(group ->
+            "%s %s: set to %s, whatever the nodes declare"
+                .formatted(
+                    group.getValue().size() == 1 ? "shard" : "shards",
+                    RankSet.of(group.getValue()),
+                    Words.count(group.getKey(), "replica")))
+        .collect(Collectors.joining("\n"));
+  }
+
   private static long count(ServiceStatus service, ShardHealth health) {
     return service.shards().stream().filter(shard -> shard.health() == health).count();
   }
 
   private static String nodes(ServiceStatus service) {
-    Table table = new Table("NODE", "ZONE", "VERSION", "PER RANK", "USED", "FREE", "READY");
+    Table table =
+        new Table("NODE", "ZONE", "VERSION", "REPLICAS", "LARGEST", "USED", "FREE", "READY");
     for (ServiceNode node : service.nodes()) {
       table.row(
           Words.address(node.node()),
           node.zone().orElse("-"),
           node.version(),
+          node.declaredReplicas().map(Object::toString).orElse("-"),
           size(node.rankBytes()),
           size(node.usedBytes()),
           size(node.freeBytes()),
@@ -52,11 +78,12 @@ final class ServiceText {
   }
 
   private static String replicas(ServiceStatus service) {
-    Table table = new Table("SHARD", "RANK", "MEMBER", "NODE", "ZONE", "HELD BY");
+    Table table = new Table("SHARD", "REPLICA", "RANK", "MEMBER", "NODE", "ZONE", "HELD BY");
     for (Shard shard : service.shards()) {
       for (Replica replica : shard.replicas()) {
         table.row(
             shard.index(),
+            replica.number(),
             replica.rank(),
             replica.state(),
             replica.node().map(Words::address).orElse("-"),

@@ -100,7 +100,7 @@ public record WorldSummary(
             ? Optional.of(unhealthy.since())
             : Optional.empty(),
         world.shape(),
-        Optional.of(world.shape()).filter(Shape::isKnown).map(Shape::size),
+        world.size().stream().boxed().findAny(),
         world.labels(),
         counts(world, finished),
         isAbridged ? List.of() : HostView.of(world),

@@ -15,10 +15,10 @@ import io.rankmesh.internal.telemetry.service.ServiceObserver;
 import io.rankmesh.service.MemberState;
 import io.rankmesh.service.ShardHealth;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -28,7 +28,7 @@ import java.util.stream.LongStream;
  * misses the first increment of a new series. Thread-safe.
  */
 final class ServiceMeters implements ServiceObserver {
-  /** Limits the cardinality of the tag {@code rank}. */
+  /** Limits the cardinality of the tag {@code rank}, which may double as the service grows. */
   private static final int MAX_RANGES = 64;
 
   private static final Duration[] BUCKETS =
@@ -38,12 +38,14 @@ final class ServiceMeters implements ServiceObserver {
 
   private final ObservedService service;
   private final MeterRegistry registry;
-  private final List<Meter> all = new ArrayList<>();
+  private final List<Meter> all = new CopyOnWriteArrayList<>();
   private final Map<AskOutcome, Timer> asks = new EnumMap<>(AskOutcome.class);
   private final Counter hedges;
   private final Counter moves;
   private final int ranksPerRange;
-  private final List<Range> ranges = new ArrayList<>();
+  private final List<Range> ranges = new CopyOnWriteArrayList<>();
+  private final Tags tags;
+  private boolean isRemoved;
 
   /** The values of the tag {@code cause}. */
   private enum Cause {
@@ -75,7 +77,7 @@ final class ServiceMeters implements ServiceObserver {
     this.service = service;
     this.registry = registry;
     // A tag named "service" would clash with the label that the Prometheus Operator adds.
-    Tags tags = Tags.of("world", service.id().name());
+    this.tags = Tags.of("world", service.id().name());
     for (AskOutcome outcome : AskOutcome.values()) {
       Timer.Builder timer =
           Timer.builder("mesh.service.asks")
@@ -92,10 +94,17 @@ final class ServiceMeters implements ServiceObserver {
               .tags(tags.and("health", health.name()))
               .register(registry));
     }
-    int size = service.size();
-    ranksPerRange = (size + MAX_RANGES - 1) / MAX_RANGES;
-    for (int first = 0; first < size; first += ranksPerRange) {
-      ranges.add(new Range(first, Math.min(first + ranksPerRange, size) - 1, tags));
+    ranksPerRange = (service.size() + MAX_RANGES - 1) / MAX_RANGES;
+    onReplicasChanged();
+  }
+
+  /** Adds the meters of new ranks. The last range takes all ranks above the limit. */
+  @Override
+  public synchronized void onReplicasChanged() {
+    for (int first = ranges.size() * ranksPerRange;
+        first < service.size() && ranges.size() < 2 * MAX_RANGES && !isRemoved;
+        first += ranksPerRange) {
+      ranges.add(new Range(first, first + ranksPerRange - 1, ranges.size() == 2 * MAX_RANGES - 1));
     }
   }
 
@@ -103,15 +112,22 @@ final class ServiceMeters implements ServiceObserver {
   private final class Range {
     final int first;
     final int last;
+    final boolean isOpen;
     final Timer replies;
     final Map<Cause, Counter> failures = new EnumMap<>(Cause.class);
     final Counter expired;
     final Counter restarts;
 
-    Range(int first, int last, Tags ofService) {
+    /**
+     * @param isOpen whether it also has all higher ranks
+     */
+    Range(int first, int last, boolean isOpen) {
+      this.isOpen = isOpen;
       this.first = first;
       this.last = last;
-      Tags tags = ofService.and("rank", first == last ? "" + first : first + "-" + last);
+      Tags tags =
+          ServiceMeters.this.tags.and(
+              "rank", isOpen ? first + "-" : first == last ? "" + first : first + "-" + last);
       replies =
           keep(
               Timer.builder("mesh.service.replies")
@@ -142,7 +158,11 @@ final class ServiceMeters implements ServiceObserver {
       keep(
           Gauge.builder(
                   "mesh.service." + name,
-                  () -> IntStream.rangeClosed(first, last).map(ofRank).sum())
+                  () ->
+                      IntStream.range(first, isOpen ? service.size() : last + 1)
+                          .filter(service::hasRank)
+                          .map(ofRank)
+                          .sum())
               .description(description)
               .tags(tags)
               .register(registry));
@@ -205,7 +225,8 @@ final class ServiceMeters implements ServiceObserver {
     moves.increment();
   }
 
-  void remove() {
+  synchronized void remove() {
+    isRemoved = true;
     all.forEach(registry::remove);
   }
 }

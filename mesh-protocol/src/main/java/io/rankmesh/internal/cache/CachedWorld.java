@@ -1,5 +1,6 @@
 package io.rankmesh.internal.cache;
 
+import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.HostInfo;
 import io.rankmesh.admin.PendingRanks;
 import io.rankmesh.admin.ProcHealth;
@@ -8,6 +9,7 @@ import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.protocol.PendingRuns;
+import io.rankmesh.internal.protocol.service.ShardMap;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
@@ -32,6 +34,7 @@ public final class CachedWorld {
       new TreeMap<>(Ordering$.MODULE$.comparatorToOrdering(Comparator.<Integer>naturalOrder()));
 
   private final WorldSnapshot summary;
+  private final Optional<ShardMap> shards;
   private final TreeMap<Integer, CachedRank> ranks;
   private final TreeMap<Integer, CachedRank> notAlive;
   private final int started;
@@ -39,11 +42,13 @@ public final class CachedWorld {
 
   private CachedWorld(
       WorldSnapshot summary,
+      Optional<ShardMap> shards,
       TreeMap<Integer, CachedRank> ranks,
       TreeMap<Integer, CachedRank> notAlive,
       int started,
       Optional<TerminationCause> end) {
     this.summary = summary;
+    this.shards = shards;
     this.ranks = ranks;
     this.notAlive = notAlive;
     this.started = started;
@@ -67,13 +72,21 @@ public final class CachedWorld {
             false,
             Duration.ZERO,
             Map.of(),
-            false);
-    return new CachedWorld(summary, NO_RANKS, NO_RANKS, 0, Optional.empty());
+            false,
+            Optional.empty());
+    return new CachedWorld(summary, Optional.empty(), NO_RANKS, NO_RANKS, 0, Optional.empty());
   }
 
   /** Returns the world without its hosts and ranks. */
   public WorldSnapshot summary() {
     return summary;
+  }
+
+  /**
+   * Returns the ranks of each shard, if the world is a service. The object stays until they change.
+   */
+  public Optional<ShardMap> shards() {
+    return shards;
   }
 
   public WorldId id() {
@@ -111,7 +124,7 @@ public final class CachedWorld {
 
   /** Returns whether each rank {@linkplain CachedRank#hasStarted has started}. */
   public boolean haveAllStarted() {
-    return isCreated() && started == summary.shape().size();
+    return isCreated() && started == summary.size().orElseThrow();
   }
 
   /** Returns the world as a snapshot without hosts, in O(n) time. */
@@ -121,7 +134,7 @@ public final class CachedWorld {
 
   /** Returns the world as a snapshot with these hosts. */
   public WorldSnapshot toSnapshot(List<HostInfo> hosts) {
-    PendingRuns pending = new PendingRuns(id());
+    PendingRuns pending = new PendingRuns(id(), summary.replicas());
     ranks().forEach(rank -> pending.add(rank.id().rank().value(), rank.pending()));
     List<ProcInfo> procs =
         ranks().filter(rank -> rank.pending().isEmpty()).flatMap(r -> r.proc().stream()).toList();
@@ -131,12 +144,33 @@ public final class CachedWorld {
 
   /** Returns this world after its termination. */
   public CachedWorld terminated(TerminationCause cause) {
-    return new CachedWorld(summary, ranks, notAlive, started, Optional.of(cause));
+    return new CachedWorld(summary, shards, ranks, notAlive, started, Optional.of(cause));
   }
 
   CachedWorld with(WorldSnapshot status) {
     WorldSnapshot next = status.withoutParts();
-    return new CachedWorld(next, ranks, notAlive, started, end);
+    if (!Environment.Service.LABEL.matches(next.labels())
+        || (shards.isPresent() && next.replicas().equals(summary.replicas()))) {
+      return new CachedWorld(next, shards, ranks, notAlive, started, end);
+    }
+    ShardMap map = ShardMap.of(next);
+    CachedWorld world = new CachedWorld(next, Optional.of(map), ranks, notAlive, started, end);
+    for (CachedRank rank : ranks().toList()) {
+      world = map.contains(rank.id().rank().value()) ? world : world.without(rank);
+    }
+    return world;
+  }
+
+  /** Forgets a replica that its shard has given up. */
+  private CachedWorld without(CachedRank gone) {
+    int rank = gone.id().rank().value();
+    return new CachedWorld(
+        summary,
+        shards,
+        ranks.removed(rank),
+        notAlive.removed(rank),
+        started - (gone.hasStarted() ? 1 : 0),
+        end);
   }
 
   CachedWorld with(CachedRank next) {
@@ -146,6 +180,7 @@ public final class CachedWorld {
     int more = Boolean.compare(next.hasStarted(), rank(rank).hasStarted());
     return new CachedWorld(
         summary,
+        shards,
         ranks.updated(rank, next),
         isAlive ? notAlive.removed(rank) : notAlive.updated(rank, next),
         started + more,

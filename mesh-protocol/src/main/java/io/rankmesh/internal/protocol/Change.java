@@ -41,6 +41,18 @@ public sealed interface Change {
   record Move(WorldRef world, RankSet ranks, Optional<String> node) implements Change {}
 
   /**
+   * Sets how many replicas shards of a service should have. It is complete when it is stored.
+   *
+   * @param shards empty for all shards
+   * @param replicas empty for the numbers that the nodes declare
+   */
+  @Since(SetReplicas.REVISION)
+  @JsonTypeName("change.set-replicas")
+  record SetReplicas(WorldRef world, RankSet shards, Optional<Integer> replicas) implements Change {
+    public static final int REVISION = 1;
+  }
+
+  /**
    * Moves the ranks of a host to other hosts, then shuts the host down.
    *
    * @param isForced whether ranks that cannot move are stopped; otherwise, the drain is refused

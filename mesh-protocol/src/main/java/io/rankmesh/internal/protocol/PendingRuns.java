@@ -1,10 +1,13 @@
 package io.rankmesh.internal.protocol;
 
 import io.rankmesh.admin.PendingRanks;
+import io.rankmesh.internal.protocol.service.ReplicaTable;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Collects the ranks that have not joined, in ascending order. Adjacent ranks in the same state
@@ -16,10 +19,15 @@ public final class PendingRuns {
 
   private final WorldId world;
   private final List<PendingRanks> runs = new ArrayList<>();
+  private final BitSet ranks = new BitSet();
   private int next;
 
-  public PendingRuns(WorldId world) {
+  /**
+   * @param replicas present for a service whose ranks may leave gaps in its shape
+   */
+  public PendingRuns(WorldId world, Optional<ReplicaTable> replicas) {
     this.world = world;
+    replicas.ifPresent(table -> table.ranks().stream().forEach(ranks::set));
   }
 
   /**
@@ -48,7 +56,11 @@ public final class PendingRuns {
   }
 
   private void fillUpTo(int rank) {
-    if (rank > next) {
+    if (!ranks.isEmpty()) {
+      IntStream.range(next, rank)
+          .filter(ranks::get)
+          .forEach(each -> append(runs, new PendingRanks(world.proc(each), 1, WAITING)));
+    } else if (rank > next) {
       append(runs, new PendingRanks(world.proc(next), rank - next, WAITING));
     }
   }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.protocol.service.ReplicaTable;
 import io.rankmesh.protocol.Epoch.RecordVersion;
 import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.ClusterNode;
@@ -50,6 +51,7 @@ public sealed interface WorldRecord extends ProtocolMessage {
    * @param deaths the latest losses that count toward the restart limit
    * @param failures the failures since the world was last LIVE
    * @param absences the ranks of a service that wait for their nodes to return
+   * @param replicas those of a service that has any
    * @param evictionAt time at which the world is evicted unless it recovers
    */
   @JsonTypeName("record.created")
@@ -67,6 +69,7 @@ public sealed interface WorldRecord extends ProtocolMessage {
       List<Death> deaths,
       List<FailureGroup> failures,
       List<Absence> absences,
+      Optional<ReplicaTable> replicas,
       Optional<Instant> evictionAt,
       Optional<Ending> ending)
       implements WorldRecord {

@@ -83,6 +83,22 @@ public record WorldRequest(
         creator);
   }
 
+  /** Returns the same request for a service whose replicas have changed. */
+  public WorldRequest withShape(Shape otherShape, Labels otherLabels) {
+    return new WorldRequest(
+        uid,
+        world,
+        otherShape,
+        procsPerHost,
+        environment,
+        otherLabels,
+        procLabels,
+        recovery,
+        lifecycle,
+        gracePeriod,
+        creator);
+  }
+
   /** Returns the same request for programs with an empty standard input. */
   public WorldRequest withoutInput() {
     return environment instanceof Environment.Exec program && program.hasInput()

@@ -99,6 +99,8 @@ public final class EffectRunner {
               find, reply -> new HostMessage.FindPort(epoch, find.world(), reply));
       case Effect.PlanServices plan ->
           setup.transport().send(host(plan.host()), plan.toMessage(epoch));
+      case Effect.LogService log ->
+          context.getLog().atLevel(log.level()).log("service {}: {}", log.world(), log.text());
       case Effect.LogMove move ->
           context
               .getLog()

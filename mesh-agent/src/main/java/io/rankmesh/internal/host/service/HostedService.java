@@ -10,6 +10,7 @@ import io.rankmesh.internal.host.service.ShardFiles.View;
 import io.rankmesh.internal.host.service.StartFailures.Cause;
 import io.rankmesh.internal.proc.service.MemberSetup;
 import io.rankmesh.internal.proc.service.MemberSetup.State;
+import io.rankmesh.internal.protocol.service.PerShard;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.internal.protocol.service.ServiceReport;
 import io.rankmesh.internal.protocol.service.ServiceReport.Loads;
@@ -46,6 +47,7 @@ final class HostedService {
 
   private final ServiceSpec<?> spec;
   private final int position;
+  private final long size;
   private final ServiceLayout layout;
   private final CompletableFuture<Done> ready;
   private final Host host;
@@ -83,7 +85,8 @@ final class HostedService {
   HostedService(ServiceSpec<?> spec, int position, CompletableFuture<Done> ready, Host host) {
     this.spec = spec;
     this.position = position;
-    this.layout = ServiceLayout.of(spec);
+    this.layout = ServiceLayout.of(spec.shape());
+    this.size = spec.replicas().orElse(PerShard.all(1)).sum(layout.shards());
     this.ready = ready;
     this.host = host;
     this.agent = host.agent();
@@ -93,7 +96,7 @@ final class HostedService {
             .map(local ->
                 new ShardFiles(
                     spec.id(),
-                    layout.shards().size(),
+                    layout.shards(),
                     local,
                     host.preparations().locks(spec.id()),
                     host.diskThreads(),
@@ -109,6 +112,11 @@ final class HostedService {
 
   int position() {
     return position;
+  }
+
+  /** Returns the number of ranks that the node has declared. */
+  long size() {
+    return size;
   }
 
   /** Returns whether the first listing of the disk has ended, or has taken too long. */
@@ -190,9 +198,9 @@ final class HostedService {
     Request request =
         new Request(
             proc,
-            layout.nameOf(proc, Optional.empty()),
+            ServiceLayout.nameOf(spec, proc, Optional.empty()),
             layout.shardOf(rank),
-            spec.memoryPerRank(),
+            spec.memoryPerRank().get(layout.shardOf(rank)),
             spec.preparation().map(preparation -> () -> load(preparation, rank)),
             Collections.max(List.of(spec.leaveTimeout(), MIN_TIME_TO_LOAD)));
     reportSoon();
@@ -201,7 +209,7 @@ final class HostedService {
 
   /** Loads a rank, and blocks the preparation's thread. */
   private Object load(Preparation<?> preparation, int rank) throws Exception {
-    Object value = preparation.load(spec.shape().point(rank));
+    Object value = preparation.load(spec.shape().point(layout.shardOf(rank)));
     files.ifPresent(local -> local.onLoaded(layout.shardOf(rank)));
     return value;
   }
@@ -225,7 +233,7 @@ final class HostedService {
   MemberSetup<?> start(ProcIncarnation proc) {
     members.put(proc, new State.Loading());
     Consumer<State> listener = state -> agent.tell(new ServiceEvent.MemberChanged(proc, state));
-    if (spec.preparation().isEmpty() && spec.memoryPerRank() == 0) {
+    if (spec.preparation().isEmpty() && spec.memoryPerRank().max() == 0) {
       return new MemberSetup<>(spec, Optional.empty(), listener);
     }
     Task task = Optional.ofNullable(ahead.remove(rank(proc))).orElseGet(() -> prepare(rank(proc)));
@@ -241,7 +249,7 @@ final class HostedService {
     if (state instanceof State.Serving && before instanceof State.Failing) {
       failures.recovered();
     } else if (state instanceof State.Serving serving && serving.isSettled()) {
-      layout.ranksOf(layout.shardOf(rank(proc))).forEach(failures::started);
+      failures.started(rank -> layout.shardOf(rank) == layout.shardOf(rank(proc)));
     }
     reportSoon();
   }
@@ -312,7 +320,9 @@ final class HostedService {
         layout,
         position,
         spec.preparation().map(Preparation::leaveTimeout),
-        spec.memoryPerRank(),
+        spec.memoryPerRank().max(),
+        Optional.of(spec.memoryPerRank()).filter(bytes -> bytes.values().size() > 1),
+        spec.replicas(),
         spec.returnTimeout(),
         disk.orElseThrow().shards(),
         Optional.of(new ServiceReport.Deletable(deletable(), followedAtNanos)),

@@ -111,10 +111,10 @@ public final class HostedServices {
    */
   public void declare(ServiceSpec<?> spec, CompletableFuture<Done> ready) {
     services.put(spec.id(), new HostedService(spec, services.size(), ready, host));
-    if (spec.memoryPerRank() > capacity) {
+    if (spec.memoryPerRank().min() > capacity) {
       LOG.error(
-          "service {}: this node can run none of its ranks, because a rank needs {} MiB, and the node has only {} MiB (mesh.host.service-memory, by default 75 % of the heap); raise that, or use more shards",
-          spec.id(), spec.memoryPerRank() >> 20, capacity >> 20);
+          "service {}: this node can run none of its ranks, because a rank needs at least {} MiB, and the node has only {} MiB (mesh.host.service-memory, by default 75 % of the heap); raise that, or use more shards",
+          spec.id(), spec.memoryPerRank().min() >> 20, capacity >> 20);
     }
   }
 
@@ -214,7 +214,7 @@ public final class HostedServices {
 
   /** Tells the control plane about the services, together with the changes that follow shortly. */
   public void reportSoon() {
-    int ranks = services.values().stream().mapToInt(service -> service.spec().shape().size()).sum();
+    long ranks = services.values().stream().mapToLong(HostedService::size).sum();
     agent.reportAfter(REPORT_DELAY.plusMillis(ranks / 10));
   }
 }

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 
 /**
  * Remembers which ranks of a service have failed to start on this host, and decides when the host
@@ -76,8 +77,8 @@ public final class StartFailures {
    * Removes a rank from the failed ones, because its shard has started successfully. The long
    * backoff is not reset, because other ranks may still fail.
    */
-  public void started(int rank) {
-    ranks.remove(rank);
+  public void started(IntPredicate isOfSameShard) {
+    ranks.removeIf(isOfSameShard::test);
     if (ranks.isEmpty()) {
       afterPreparation.reset();
     }

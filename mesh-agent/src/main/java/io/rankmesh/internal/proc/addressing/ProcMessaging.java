@@ -264,7 +264,7 @@ public final class ProcMessaging implements LinkedProc {
   public String nameOf(ActorId actor) {
     return service
         .filter(declared -> actor.equals(setup.proc().actor(declared.id().name(), 0)))
-        .map(declared -> ServiceLayout.of(declared).nameOf(setup.proc(), Optional.of(setup.node())))
+        .map(declared -> ServiceLayout.nameOf(declared, setup.proc(), Optional.of(setup.node())))
         .orElseGet(actor::toString);
   }
 

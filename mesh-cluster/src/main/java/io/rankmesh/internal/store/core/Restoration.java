@@ -80,6 +80,7 @@ public final class Restoration {
         world.deaths(),
         world.failures(),
         world.absences(),
+        world.replicas(),
         world.evictionAt(),
         world.ending());
   }

@@ -1,36 +1,93 @@
 package io.rankmesh.internal.protocol.service;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.service.ServiceSpec;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * The part of a service's declaration on which all nodes must agree, because it decides which ranks
+ * The part of a service's declaration on which all nodes must agree, because it decides which shard
  * a key selects.
  *
- * <p>A <em>shard</em> is a group of ranks that differ only in the dimension of the replicas.
- * Without that dimension, each rank is a shard of its own.
+ * <p>The rank of a replica is {@code replica × shards + shard}, so a further replica renumbers
+ * nothing. A world that has such ranks gets the dimension {@link #REPLICA} in front of the shards.
  *
- * @param replicas the name of the dimension that holds replicas, if there is one
+ * @param shape has one position for each shard
+ * @param foreignReplicas present for a service of a Rankmesh that declares the replicas as a
+ *     dimension of the shape. Its ranks have other numbers, so this version leaves it alone.
  */
 @JsonTypeName("service-layout")
-public record ServiceLayout(Shape shape, Optional<String> replicas) {
-  private static final String REPLICAS_LABEL = "mesh-replicas";
+public record ServiceLayout(
+    Shape shape, @JsonProperty("replicas") Optional<String> foreignReplicas) {
+  public static final String REPLICA = "replica";
+
+  /** The most replicas of all shards together, so that a round of planning stays short. */
+  public static final int MAX_RANKS = 10_000;
+
+  /**
+   * The most replicas that an operator can give a shard, unless its nodes declare more. A node that
+   * has yet to learn the state of a service addresses this many.
+   */
+  public static final int MAX_REQUESTED_REPLICAS = 32;
+
+  /** The cause and the remedy, for a service with {@link #foreignReplicas}. */
+  public static final String FOREIGN_REPLICAS =
+      "an earlier Rankmesh runs it with the replicas as a dimension of its shape; stop all nodes before you start those of this version, which keeps the files of the shards, or give the service a new name";
+
+  private static final Labels REPLICATED = Labels.of("mesh-replicated", "true");
+  private static final String FOREIGN_REPLICAS_LABEL = "mesh-replicas";
+
+  public static ServiceLayout of(Shape shards) {
+    return new ServiceLayout(shards, Optional.empty());
+  }
 
   /** Returns the layout of a running service, from the shape and the labels of its world. */
   public static ServiceLayout of(Shape shape, Labels labels) {
-    return new ServiceLayout(shape, Optional.ofNullable(labels.entries().get(REPLICAS_LABEL)));
+    return REPLICATED.matches(labels)
+        ? of(shape.without(REPLICA))
+        : new ServiceLayout(
+            shape, Optional.ofNullable(labels.entries().get(FOREIGN_REPLICAS_LABEL)));
   }
 
-  /** Returns the layout that a node declares. */
-  public static ServiceLayout of(ServiceSpec<?> service) {
-    return new ServiceLayout(service.shape(), service.replicas());
+  /** Returns the shape of a world that has these ranks. */
+  public Shape worldShape(RankSet ranks) {
+    int replicas = replicaOf(ranks.end() - 1) + 1;
+    return replicas == 1
+        ? shape
+        : Shape.of(
+            Stream.concat(
+                    Stream.of(new Shape.Dimension(REPLICA, replicas)), shape.dimensions().stream())
+                .toList());
+  }
+
+  /** Returns the labels of a world that has these ranks. */
+  public Labels worldLabels(RankSet ranks) {
+    Labels service = Environment.Service.LABEL;
+    return ranks.end() > shards() ? service.and(REPLICATED) : service;
+  }
+
+  /** Returns the number of shards. */
+  public int shards() {
+    return shape.size();
+  }
+
+  public int shardOf(int rank) {
+    return rank % shards();
+  }
+
+  public int replicaOf(int rank) {
+    return rank / shards();
+  }
+
+  public int rankOf(int shard, int replica) {
+    return replica * shards() + shard;
   }
 
   /**
@@ -39,76 +96,23 @@ public record ServiceLayout(Shape shape, Optional<String> replicas) {
    *
    * @param node where the member runs; empty if it has no proc
    */
-  public String nameOf(ProcId proc, Optional<String> node) {
+  public String nameOf(ProcId proc, boolean hasReplicas, Optional<String> node) {
     int rank = proc.rank().value();
     return proc
         + " (shard "
         + shardOf(rank)
-        + (replicas.isPresent() ? ", replica " + rank / stride() % replicaCount() : "")
+        + (hasReplicas ? ", replica " + replicaOf(rank) : "")
         + node.map(address -> ", node " + Addresses.hostAndPort(address)).orElse("")
         + ")";
+  }
+
+  /** Returns the {@linkplain #nameOf name} of a member on a node that has this declaration. */
+  public static String nameOf(ServiceSpec<?> declaration, ProcId proc, Optional<String> node) {
+    return of(declaration.shape()).nameOf(proc, declaration.replicas().isPresent(), node);
   }
 
   /** Removes the nodes from the {@linkplain #nameOf names} in a text. */
   public static String withoutNodes(String text) {
     return text.replaceAll(", node [^ )]+\\)", ")");
-  }
-
-  /** Returns the labels for the service's world. */
-  public Labels labels() {
-    Labels service = Environment.Service.LABEL;
-    return replicas.map(dimension -> service.with(REPLICAS_LABEL, dimension)).orElse(service);
-  }
-
-  /** Returns the shape that has one rank for each shard. */
-  public Shape shards() {
-    return replicas.map(shape::without).orElse(shape);
-  }
-
-  /** Returns the shard of a rank, as a rank of {@link #shards}. */
-  public int shardOf(int rank) {
-    int stride = stride();
-    return rank / (stride * replicaCount()) * stride + rank % stride;
-  }
-
-  /** Returns the ranks of a shard, in ascending order. */
-  public IntStream ranksOf(int shard) {
-    int stride = stride();
-    int count = replicaCount();
-    int first = shard / stride * stride * count + shard % stride;
-    return IntStream.range(0, count).map(replica -> first + replica * stride);
-  }
-
-  /** Returns the other ranks of a rank's shard. */
-  public IntStream otherReplicas(int rank) {
-    return ranksOf(shardOf(rank)).filter(other -> other != rank);
-  }
-
-  /** Returns the number of ranks in each shard. */
-  public int replicaCount() {
-    for (Shape.Dimension dimension : shape.dimensions()) {
-      if (holdsReplicas(dimension)) {
-        return dimension.size();
-      }
-    }
-    return 1;
-  }
-
-  /** Returns the difference between the ranks of two neighbouring replicas. */
-  private int stride() {
-    int stride = 1;
-    for (Shape.Dimension dimension : shape.dimensions()) {
-      stride = holdsReplicas(dimension) ? 1 : stride * dimension.size();
-    }
-    return stride;
-  }
-
-  private boolean holdsReplicas(Shape.Dimension dimension) {
-    return replicas.filter(dimension.name()::equals).isPresent();
-  }
-
-  @Override
-  public String toString() {
-    return shape + replicas.map(dimension -> " (with replicas along " + dimension + ")").orElse("");
   }
 }

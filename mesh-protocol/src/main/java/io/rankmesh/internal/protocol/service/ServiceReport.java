@@ -15,7 +15,9 @@ import java.util.Set;
  * @param layout what the host has declared
  * @param position how many services the host has declared before this one
  * @param leaveTimeout present if the declaration has a preparation
- * @param rankBytes the memory that the host has declared for a rank; 0 if it has not
+ * @param rankBytes the memory that the host has declared for its largest shard; 0 if it has not
+ * @param shardBytes the memory for each shard; empty if it is the same for all
+ * @param replicas the numbers that the host has declared; empty if it has declared no replicas
  * @param returnTimeout how long the host has declared that a replica waits for its node
  * @param localShards the shards whose files are on the host's disk
  * @param deletable empty if the host has a version that does not let deletions expire
@@ -37,6 +39,8 @@ public record ServiceReport(
     int position,
     Optional<Duration> leaveTimeout,
     long rankBytes,
+    Optional<PerShard> shardBytes,
+    Optional<PerShard> replicas,
     Duration returnTimeout,
     Set<Integer> localShards,
     Optional<Deletable> deletable,
@@ -120,6 +124,8 @@ public record ServiceReport(
         0,
         Optional.empty(),
         0,
+        Optional.empty(),
+        Optional.empty(),
         Duration.ZERO,
         Set.of(),
         Optional.empty(),
@@ -133,6 +139,11 @@ public record ServiceReport(
         Set.of(),
         FailedStarts.NONE,
         Map.of());
+  }
+
+  /** Returns the memory that a replica of a shard takes on the host; 0 if it is not declared. */
+  public long bytesOf(int shard) {
+    return shardBytes.isPresent() ? shardBytes.get().get(shard) : rankBytes;
   }
 
   public boolean hasPreparation() {

@@ -8,8 +8,11 @@ import io.rankmesh.topology.WorldId;
 public interface ObservedService {
   WorldId id();
 
-  /** Returns the number of ranks. */
+  /** Returns the first number above all ranks. It grows with the number of replicas. */
   int size();
+
+  /** Returns whether the service has a rank. Its shards may differ in their replicas. */
+  boolean hasRank(int rank);
 
   int countShards(ShardHealth health);
 

@@ -37,6 +37,9 @@ public interface ServiceObserver {
   /** A member on this node has ended, and will be started again. */
   void onRestart(int rank);
 
+  /** The service has got further replicas, or has given some up. */
+  void onReplicasChanged();
+
   /** A rank now runs on another node than before. */
   void onMove();
 }

@@ -183,7 +183,13 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
       return refuse(proc, "its rank is outside the world's shape " + world.get().shape(), STOP_IT);
     }
     Optional<ProcSlot> slot = state.slot(proc);
-    if (isOlder(request) || slot.filter(s -> incarnation < s.incarnation()).isPresent()) {
+    // A workload that places its ranks has a slot for each start. It may have dropped the rank
+    // since.
+    boolean wasDropped =
+        slot.isEmpty() && world.filter(it -> it.workload().placesRanks()).isPresent();
+    if (wasDropped
+        || isOlder(request)
+        || slot.filter(s -> incarnation < s.incarnation()).isPresent()) {
       return replaced(proc);
     }
     return slot.filter(

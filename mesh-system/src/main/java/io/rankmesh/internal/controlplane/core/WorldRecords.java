@@ -88,6 +88,7 @@ record WorldRecords(MeshState state) {
         world.budget().toRecord(),
         world.failures().ended(),
         world.workload().storedAbsences(),
+        world.replicas(),
         world.evictionAt(),
         ending);
   }
@@ -132,6 +133,7 @@ record WorldRecords(MeshState state) {
         new WorldRef(record.world(), WorldUid.NONE), record.newestStoppedIncarnation());
     WorldState world = state.worldOrAwaiting(record.world());
     world.request(record.request());
+    world.workload().load(record);
     world.loadStatus(record.status(), record.hasBeenLive());
     world.goal().load(record.restarts());
 
@@ -142,7 +144,7 @@ record WorldRecords(MeshState state) {
     world.group(record.group());
     record.deaths().forEach(world.budget()::spend);
     world.failures().load(record.failures());
-    world.workload().loadAbsences(record.absences());
+
     if (record.status().isUp()) {
       world.failures().recovered(now);
     }

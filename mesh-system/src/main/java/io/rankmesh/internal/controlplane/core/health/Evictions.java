@@ -90,7 +90,7 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
    */
   private WorldStatus status(WorldState world, Instant now) {
     RankTable ranks = world.ranks();
-    int size = world.shape().size();
+    int size = world.size();
     int completed = ranks.count(Completed.class);
     if (world.runsPrograms() && completed + ranks.count(Failed.class) == size) {
       return completed == size ? new WorldStatus.Completed() : new WorldStatus.Failed();

@@ -55,7 +55,7 @@ public record Snapshots(MeshState state) {
 
   private WorldSnapshot snapshot(WorldState world, SnapshotFilter filter) {
     List<ProcInfo> procs = new ArrayList<>();
-    PendingRuns pending = new PendingRuns(world.id());
+    PendingRuns pending = new PendingRuns(world.id(), world.replicas());
     for (ProcSlot slot : world.ranks().all()) {
       pending.add(
           slot.rank(), slot.listed().isPresent() ? Optional.empty() : Optional.of(pending(slot)));
@@ -90,7 +90,8 @@ public record Snapshots(MeshState state) {
         world.respawns(),
         state.gracePeriod(world),
         world.request().map(request -> inputs(request.environment())).orElse(Map.of()),
-        world.isStopping());
+        world.isStopping(),
+        world.replicas());
   }
 
   /**

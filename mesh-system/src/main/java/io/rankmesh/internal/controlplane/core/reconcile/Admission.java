@@ -69,7 +69,7 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
     long generation = state.nextNumber(now);
     ChangeLog log = state.changes(subject).orElseThrow();
     log.add(new ChangeRecord(id, generation, applied.change(), applied.ranks(), Optional.empty()));
-    if (change instanceof Change.CancelDrain) {
+    if (change instanceof Change.CancelDrain || change instanceof Change.SetReplicas) {
       log.open(generation).ifPresent(log::reach);
     }
     state.world(subject).ifPresent(world -> changes.begin(world, applied.ranks()));
@@ -113,6 +113,13 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
       return new Refuse(id, "it is being stopped", "create it again");
     } else if (world.get().status().isOver()) {
       return new Refuse(id, "its programs have exited", "create it again");
+    } else if (change instanceof Change.SetReplicas replicas) {
+      return world
+          .get()
+          .workload()
+          .setReplicas(replicas)
+          .<Verdict>map(Refuse::new)
+          .orElse(new Applied(change, RankSet.none()));
     } else if (change instanceof Change.Restart restart) {
       return check(world.get(), restart.ranks(), slots -> restart(world.get(), restart, slots));
     }
@@ -133,7 +140,14 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
       return new Refuse(
           world.id(), "there are no ranks " + selected, "choose from 0 to " + (size - 1));
     }
-    RankSet ranks = selected.isEmpty() ? RankSet.range(0, size) : selected;
+    RankSet ranks =
+        RankSet.of(
+            (selected.isEmpty() ? RankSet.range(0, size) : selected)
+                .stream().filter(world::hasRank));
+    if (ranks.isEmpty()) {
+      return new Refuse(
+          world.id(), "there are no ranks " + selected, "choose a replica that the service has");
+    }
     // A replica without a place has nothing to restart, and must not block the others.
     RankSet placed =
         RankSet.of(ranks.stream().filter(rank -> world.workload().whyUnplaced(rank).isEmpty()));

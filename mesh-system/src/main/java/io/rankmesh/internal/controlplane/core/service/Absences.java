@@ -58,13 +58,15 @@ public final class Absences {
   /** Brings the absences up to date. Call it before each round of planning. */
   public void review(Instant now) {
     Duration timeout = ServiceMembers.of(world).returnTimeout();
-    haveWaited.removeIf(
-        rank -> !hasLostNode(rank) && ServiceMembers.of(world).isServing(slot(rank)));
+    haveWaited.removeIf(rank ->
+        !world.hasRank(rank)
+            || (!hasLostNode(rank) && ServiceMembers.of(world).isServing(slot(rank))));
     if (!timeout.isZero()) {
       begin(now);
     }
     for (Absence absence : all()) {
-      RankSet left = RankSet.of(absence.ranks().stream().filter(this::hasNoOtherHost));
+      RankSet left =
+          RankSet.of(absence.ranks().stream().filter(world::hasRank).filter(this::hasNoOtherHost));
       Duration waited = Duration.between(absence.since(), now);
       if (left.isEmpty()) {
         end(absence.number());

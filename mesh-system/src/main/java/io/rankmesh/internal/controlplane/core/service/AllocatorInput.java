@@ -15,22 +15,24 @@ import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.internal.protocol.service.PerShard;
 import io.rankmesh.internal.protocol.service.ServiceReport;
+import io.rankmesh.internal.protocol.service.ShardMap;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Describes the state of the control plane to the {@link Allocator}. */
 final class AllocatorInput {
   private AllocatorInput() {}
 
-  static Snapshot of(MeshState state, Membership membership) {
+  static Snapshot of(MeshState state, Membership membership, Resizes resizes) {
     HostPool pool = state.hosts();
     Map<HostNode, Map<WorldId, ServiceReport>> reports =
         new TreeMap<>(Comparator.comparing(HostNode::node));
@@ -49,7 +51,7 @@ final class AllocatorInput {
                 own)));
     return new Snapshot(
         nodes,
-        ServiceWorkload.allIn(state).stream().map(AllocatorInput::service).toList(),
+        ServiceWorkload.allIn(state).stream().map(world -> service(world, resizes)).toList(),
         membership);
   }
 
@@ -62,17 +64,22 @@ final class AllocatorInput {
     return host.dedicated().isPresent() ? Availability.DEDICATED : Availability.USABLE;
   }
 
-  private static ServiceInfo service(WorldState world) {
-    List<RankInfo> ranks = new ArrayList<>(Collections.nCopies(world.shape().size(), RankInfo.NEW));
-    world.ranks().from(0).forEach(slot -> ranks.set(slot.rank(), rank(world, slot)));
+  private static ServiceInfo service(WorldState world, Resizes resizes) {
+    ServiceWorkload workload = ServiceWorkload.of(world);
+    ShardMap shards = workload.replicas().map();
+    SortedMap<Integer, RankInfo> ranks = new TreeMap<>();
+    shards.ranks().stream()
+        .forEach(rank ->
+            ranks.put(
+                rank, world.ranks().get(rank).map(slot -> rank(world, slot)).orElse(RankInfo.NEW)));
     return new ServiceInfo(
         world.id(),
-        world.layout(),
+        shards.layout(),
         world.hasBeenLive(),
         ranks,
-        ServiceWorkload.of(world).absences().all().stream()
-            .map(WorldRecord.Absence::ranks)
-            .toList());
+        PerShard.of(shards.layout().shards(), shards::wanted),
+        resizes.of(world.id()),
+        workload.absences().all().stream().map(WorldRecord.Absence::ranks).toList());
   }
 
   private static RankInfo rank(WorldState world, ProcSlot slot) {

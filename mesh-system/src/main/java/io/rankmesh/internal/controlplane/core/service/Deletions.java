@@ -63,7 +63,8 @@ public final class Deletions {
 
   private boolean isConfirmed(WorldState world, HostNode host, Set<Integer> shards, Instant now) {
     Set<HostNode> hosts = new HashSet<>(Set.of(host));
-    RankSet replicas = RankSet.of(shards.stream().flatMapToInt(world.layout()::ranksOf));
+    RankSet replicas =
+        RankSet.of(shards.stream().flatMapToInt(ServiceMembers.of(world).shards()::ranksOf));
     world.ranks().get(replicas).stream()
         .filter(ServiceMembers.of(world)::isServing)
         .forEach(replica -> hosts.add(replica.host().orElseThrow()));

@@ -43,7 +43,7 @@ final class Pace {
    * @param switching the ranks that earlier rounds have stopped, with their new hosts
    */
   Pace(Collection<WorldState> services, Map<ProcId, HostNode> switching) {
-    int ranks = services.stream().mapToInt(service -> service.shape().size()).sum();
+    int ranks = services.stream().mapToInt(WorldState::size).sum();
     this.limit = Math.max(MIN_SWITCHES, ranks / RANKS_PER_SWITCH);
     for (WorldState service : services) {
       ServiceMembers.of(service).hosts().forEach(host -> assess(service, host));

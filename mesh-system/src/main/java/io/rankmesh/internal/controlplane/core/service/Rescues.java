@@ -64,7 +64,8 @@ public final class Rescues {
     ServiceMembers members = ServiceMembers.of(world);
     attempts
         .keySet()
-        .removeIf(rank -> world.ranks().get(rank).filter(members::isServing).isPresent());
+        .removeIf(rank ->
+            !world.hasRank(rank) || world.ranks().get(rank).filter(members::isServing).isPresent());
     if (attempts.isEmpty()) {
       pauses.reset();
     }

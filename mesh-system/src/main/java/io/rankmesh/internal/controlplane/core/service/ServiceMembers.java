@@ -7,8 +7,8 @@ import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.RankTable;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.HostNode;
-import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.internal.protocol.service.ServiceReport;
+import io.rankmesh.internal.protocol.service.ShardMap;
 import io.rankmesh.service.ServiceNode;
 import io.rankmesh.service.WaitReason;
 import io.rankmesh.topology.RankSet;
@@ -32,10 +32,14 @@ public record ServiceMembers(HostPool pool, WorldState world) {
     return ServiceWorkload.of(service).members();
   }
 
+  public ShardMap shards() {
+    return ServiceWorkload.of(world).replicas().map();
+  }
+
   /** Returns the report of a host that has declared the service with its running layout. */
   public Optional<ServiceReport> on(HostNode host) {
     return Optional.ofNullable(declarations().get(host))
-        .filter(report -> report.layout().equals(world.layout()));
+        .filter(report -> report.layout().equals(shards().layout()));
   }
 
   /** Returns whether a host has a report that meets the condition. */
@@ -52,10 +56,13 @@ public record ServiceMembers(HostPool pool, WorldState world) {
     return pool.declarations().getOrDefault(world.id(), Map.of());
   }
 
+  Stream<ServiceReport> reports() {
+    return hosts().flatMap(host -> on(host).stream());
+  }
+
   /** Returns how long a replica waits for its node: the longest time that a host has declared. */
   Duration returnTimeout() {
-    return hosts()
-        .flatMap(host -> on(host).stream())
+    return reports()
         .map(ServiceReport::returnTimeout)
         .max(Comparator.naturalOrder())
         .orElse(Duration.ZERO);
@@ -145,11 +152,7 @@ public record ServiceMembers(HostPool pool, WorldState world) {
                 || stopping.contains(other)
                 || world.ranks().get(other).flatMap(this::failure).isEmpty();
     return isServing(slot)
-        && world
-            .layout()
-            .otherReplicas(slot.rank())
-            .filter(isWorthWaiting)
-            .anyMatch(this::isExpected)
+        && shards().otherReplicas(slot.rank()).filter(isWorthWaiting).anyMatch(this::isExpected)
         && steadyReplicas(slot, stopping).findAny().isEmpty();
   }
 
@@ -165,7 +168,7 @@ public record ServiceMembers(HostPool pool, WorldState world) {
   }
 
   private Stream<ProcSlot> otherReplicas(ProcSlot slot) {
-    return world.ranks().get(RankSet.of(world.layout().otherReplicas(slot.rank()))).stream();
+    return world.ranks().get(RankSet.of(shards().otherReplicas(slot.rank()))).stream();
   }
 
   /** Returns whether a member serves on a reachable host, does not hang, and is past its start. */
@@ -178,11 +181,11 @@ public record ServiceMembers(HostPool pool, WorldState world) {
 
   /** Returns whether all replicas of some shard have no place. */
   public boolean lacksShard() {
-    ServiceLayout layout = world.layout();
+
     RankTable ranks = world.ranks();
     return ranks
         .withoutPlace()
-        .anyMatch(rank -> layout.otherReplicas(rank).noneMatch(ranks::hasPlace));
+        .anyMatch(rank -> shards().otherReplicas(rank).noneMatch(ranks::hasPlace));
   }
 
   /** Returns whether a rank has lost its proc, and no plan has dealt with that yet. */

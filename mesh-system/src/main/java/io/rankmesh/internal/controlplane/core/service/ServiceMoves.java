@@ -18,6 +18,7 @@ import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.RankGoal.Cause;
 import io.rankmesh.internal.protocol.WorldUpdate;
+import io.rankmesh.internal.protocol.service.ShardMap;
 import io.rankmesh.service.WaitReason;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -50,6 +52,7 @@ public final class ServiceMoves {
   private final Confirmations confirmations;
   private final Switches switches;
   private final Deletions deletions;
+  private final Resizes resizes = new Resizes();
   private boolean isPostponed;
   private boolean hasShrunk;
 
@@ -67,6 +70,7 @@ public final class ServiceMoves {
    * store, and might soon move again.
    */
   public void postpone() {
+    resizes.clear();
     isPostponed = true;
     hasShrunk = false;
     state.emit(
@@ -131,9 +135,16 @@ public final class ServiceMoves {
             isPostponed,
             hasShrunk,
             state.hosts().anyLeavingNode().isPresent());
-    ServiceWorkload.allIn(state).forEach(world -> ServiceWorkload.of(world).absences().review(now));
+    boolean isCalm = unannouncedHosts == 0 && !isPostponed && !membership.isAnyLeaving();
+    Map<WorldState, RankSet> resized = new HashMap<>();
+    for (WorldState world : ServiceWorkload.allIn(state)) {
+      ServiceWorkload service = ServiceWorkload.of(world);
+      service.absences().review(now);
+      resized.put(world, service.replicas().review(isCalm && service.absences().all().isEmpty()));
+    }
+    resizes.review(state.hosts(), resized);
     Map<WorldState, Plan> plans = new LinkedHashMap<>();
-    Allocator.plan(AllocatorInput.of(state, membership))
+    Allocator.plan(AllocatorInput.of(state, membership, resizes))
         .forEach((id, plan) -> plans.put(state.world(id).orElseThrow(), plan));
     plans.forEach((world, plan) -> apply(world, plan, now));
     switches.begin(plans, isPostponed, now);
@@ -154,6 +165,12 @@ public final class ServiceMoves {
             .ifPresent(why -> cancel(world, slot, why));
       }
     }
+    ServiceWorkload.of(world)
+        .replicas()
+        .remove(
+            plan.retired().stream()
+                .filter(rank -> !hasProcess(world, rank))
+                .collect(Collectors.toSet()));
     Map<Integer, HostNode> starts = new TreeMap<>();
     Map<Integer, HostNode> moves = new TreeMap<>();
     plan.placed()
@@ -237,6 +254,12 @@ public final class ServiceMoves {
         causes.add(new WorldCause.Unplaced(RankSet.of(ranks), why.reason(), isTemporary(why))));
     causes.forEach(cause -> warnOfLostShards(world, cause, plan));
     ServiceWorkload.of(world)
+        .replicas()
+        .makeOptional(
+            causes.stream()
+                .filter(cause -> !cause.isTemporary())
+                .flatMapToInt(cause -> cause.ranks().stream()));
+    ServiceWorkload.of(world)
         .lastPlan(
             new LastPlan(
                 causes,
@@ -250,13 +273,13 @@ public final class ServiceMoves {
   private static void warnOfLostShards(WorldState world, WorldCause.Unplaced cause, Plan plan) {
     IntPredicate isRefused =
         rank -> plan.obstacles().get(rank) instanceof Ruling.No && !hasProcess(world, rank);
+    ShardMap shards = ServiceMembers.of(world).shards();
     int[] lost =
         cause.ranks().stream()
-            .filter(rank -> world.layout().otherReplicas(rank).allMatch(isRefused))
+            .filter(rank -> shards.otherReplicas(rank).allMatch(isRefused))
             .filter(rank ->
-                !world
-                    .layout()
-                    .ranksOf(world.layout().shardOf(rank))
+                !shards
+                    .ranksOf(shards.layout().shardOf(rank))
                     .allMatch(LastPlan.of(world)::isGivenUp))
             .toArray();
     if (!cause.isTemporary() && lost.length > 0) {

@@ -9,9 +9,12 @@ import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.Workload;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.internal.protocol.Change;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.protocol.service.ServiceReport;
+import io.rankmesh.internal.protocol.service.ShardMap;
+import io.rankmesh.protocol.Refusal;
 import io.rankmesh.service.ServiceNode;
 import io.rankmesh.service.WaitReason;
 import java.time.Duration;
@@ -24,12 +27,14 @@ import java.util.stream.Stream;
 
 /**
  * The state that a service has in addition to that of any world: the reports about its {@link
- * ServiceMembers}, its {@link LastPlan}, its {@link Absences} and its {@link Rescues}.
+ * ServiceMembers}, its {@link ServiceReplicas}, its {@link LastPlan}, its {@link Absences} and its
+ * {@link Rescues}.
  */
 public final class ServiceWorkload implements Workload {
   private final MeshState mesh;
   private final WorldState world;
   private final ServiceMembers members;
+  private final ServiceReplicas replicas;
   private final Absences absences;
   private final Rescues rescues;
   private LastPlan lastPlan = LastPlan.NONE;
@@ -38,6 +43,7 @@ public final class ServiceWorkload implements Workload {
     this.mesh = mesh;
     this.world = world;
     this.members = new ServiceMembers(mesh.hosts(), world);
+    this.replicas = new ServiceReplicas(mesh, world);
     this.absences = new Absences(mesh, world);
     this.rescues = new Rescues(mesh, world);
   }
@@ -72,6 +78,10 @@ public final class ServiceWorkload implements Workload {
     return members;
   }
 
+  public ServiceReplicas replicas() {
+    return replicas;
+  }
+
   public Absences absences() {
     return absences;
   }
@@ -102,13 +112,23 @@ public final class ServiceWorkload implements Workload {
 
   @Override
   public Map<Integer, HostNode> chooseHosts(List<Integer> ranks, Predicate<HostNode> isPermitted) {
-    Snapshot snapshot = AllocatorInput.of(mesh, Snapshot.Membership.STABLE);
+    Snapshot snapshot = AllocatorInput.of(mesh, Snapshot.Membership.STABLE, new Resizes());
     return Allocator.move(snapshot, world.id(), ranks, isPermitted);
   }
 
   @Override
   public boolean canRunOn(HostNode host) {
     return members.on(host).isPresent();
+  }
+
+  @Override
+  public Optional<ShardMap> shards() {
+    return Optional.of(replicas.map());
+  }
+
+  @Override
+  public Optional<Refusal> setReplicas(Change.SetReplicas change) {
+    return replicas.request(change.shards(), change.replicas());
   }
 
   @Override
@@ -232,7 +252,8 @@ public final class ServiceWorkload implements Workload {
   }
 
   @Override
-  public void loadAbsences(List<WorldRecord.Absence> stored) {
-    absences.load(stored);
+  public void load(WorldRecord.Created record) {
+    replicas.load(record.replicas());
+    absences.load(record.absences());
   }
 }

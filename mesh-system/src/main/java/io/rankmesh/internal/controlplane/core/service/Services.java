@@ -14,6 +14,7 @@ import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.service.PerShard;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.internal.protocol.service.ServiceReport;
 import io.rankmesh.protocol.host.ClusterNode;
@@ -22,6 +23,7 @@ import io.rankmesh.protocol.host.ProcIncarnations;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.StopScope;
+import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.service.WaitReason;
 import io.rankmesh.topology.Labels;
@@ -44,6 +46,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.slf4j.event.Level;
 
 /**
  * Creates a world for each service that hosts declare, and tells these hosts what to prepare, what
@@ -80,6 +83,9 @@ public final class Services {
 
   /** The services that have changed since the last round of planning. */
   private final Set<WorldId> changed = new HashSet<>();
+
+  /** The services about whose declarations an error has been logged. */
+  private final Set<WorldId> refused = new HashSet<>();
 
   /** The latest plan that was sent to each host. */
   private final Map<ClusterNode, Effect.PlanServices> plans = new HashMap<>();
@@ -130,24 +136,38 @@ public final class Services {
     }
     if (state.hosts().contains(host)) {
       state.hosts().hasResources(host, announcement.resources());
-      if (heraldsChange(announcement)) {
+      Map<WorldId, ServiceReport> services = new HashMap<>(announcement.services());
+      services.entrySet().removeIf(service -> refuses(service.getKey(), service.getValue()));
+      if (heraldsChange(host, services.values())) {
         moves.postpone();
       }
-      announcement.services().forEach((service, report) -> record(host, service, report));
+      services.forEach((service, report) -> record(host, service, report));
       Optional.ofNullable(plans.get(host.clusterNode())).ifPresent(state::emit);
     }
+  }
+
+  /** Returns whether a host numbers its ranks in a way that this version does not know. */
+  private boolean refuses(WorldId service, ServiceReport report) {
+    boolean isForeign = report.layout().foreignReplicas().isPresent();
+    if (isForeign && refused.add(service)) {
+      String why =
+          "this control plane starts and moves none of its ranks, because "
+              + ServiceLayout.FOREIGN_REPLICAS;
+      state.emit(new Effect.LogService(service, Level.ERROR, why));
+    }
+    return isForeign;
   }
 
   /**
    * Returns whether other nodes are likely to follow what a host has just done. After a new
    * declaration, they may make it too. When it becomes ready in an update, an old one may stop.
    */
-  private boolean heraldsChange(HostMessage.Announcement announcement) {
+  private boolean heraldsChange(HostNode host, Collection<ServiceReport> now) {
     List<ServiceReport> before =
         state.hosts().declarations().values().stream()
-            .flatMap(hosts -> Stream.ofNullable(hosts.get(announcement.host())))
+            .flatMap(hosts -> Stream.ofNullable(hosts.get(host)))
             .toList();
-    Collection<ServiceReport> now = announcement.services().values();
+
     return now.size() > before.size()
         || (now.stream().allMatch(ServiceReport::isReady)
             && !before.stream().allMatch(ServiceReport::isReady)
@@ -208,13 +228,23 @@ public final class Services {
             .distinct()
             .max(Comparator.comparingInt(each -> Collections.frequency(declared, each)))
             .orElseThrow();
+    int ranks =
+        reports.values().stream()
+            .filter(report -> report.layout().equals(layout))
+            .mapToInt(
+                report -> (int) report.replicas().orElse(PerShard.all(1)).sum(layout.shards()))
+            .min()
+            .orElseThrow();
     Duration soFar = waited.getOrDefault(service, Duration.ZERO);
     boolean awaitsHosts =
         soFar.compareTo(state.limits().rebalanceDelay().dividedBy(2)) < 0
-            && declared.size() < layout.shape().size()
+            && declared.size() < ranks
             && mayOthersDeclare(reports.keySet());
     if (!awaitsHosts && !mayStillRun(service, soFar)) {
-      admission.upsert(request(service, layout, now), now);
+      if (admission.upsert(request(service, layout, now), now)
+          instanceof UpsertWorldReply.Accepted) {
+        ServiceWorkload.of(state.world(service).orElseThrow()).replicas().begin();
+      }
     } else if (!waited.containsKey(service)) {
       await(service, Duration.ZERO);
     }
@@ -262,7 +292,7 @@ public final class Services {
         layout.shape(),
         /* procsPerHost= */ 1,
         new Environment.Service(),
-        layout.labels(),
+        Environment.Service.LABEL,
         Labels.none(),
         new Recovery.Respawn(Integer.MAX_VALUE, state.limits().retry(), false),
         ProcLifecycle.DETACHED,
@@ -309,7 +339,7 @@ public final class Services {
   }
 
   static Duration planningDelay(MeshState state) {
-    int ranks = ServiceWorkload.allIn(state).stream().mapToInt(world -> world.shape().size()).sum();
+    int ranks = ServiceWorkload.allIn(state).stream().mapToInt(WorldState::size).sum();
     return PLANNING_DELAY.plusMillis(ranks / 10);
   }
 
@@ -388,7 +418,7 @@ public final class Services {
     return ServiceWorkload.allIn(state).stream()
         .filter(world ->
             ServiceMembers.of(world).on(host, ServiceReport::hasPreparation)
-                || world.layout().replicas().isPresent())
+                || world.replicas().isPresent())
         .filter(world ->
             !unannounced.isEmpty()
                 || !ServiceMembers.of(world).hosts().allMatch(state.hosts()::isGivingUpRanks))
@@ -404,8 +434,8 @@ public final class Services {
   /** The only place for a shard may be kept for another replica, which has no member to lose. */
   private static boolean isRoomForReplicaComing(WorldState world, ProcSlot slot) {
     return ServiceMembers.of(world).steadyReplicas(slot, Set.of()).findAny().isEmpty()
-        && world
-            .layout()
+        && ServiceMembers.of(world)
+            .shards()
             .otherReplicas(slot.rank())
             .mapToObj(LastPlan.of(world)::whyUnplaced)
             .anyMatch(Optional.of(WaitReason.FREEING_ROOM)::equals);

@@ -36,8 +36,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Decides when the members of services stop for a move, a restart, a preemption, or the restart of
- * their node.
+ * Decides when the members of services stop for a move, a restart, a preemption or the restart of
+ * their node, or because their shards give them up.
  *
  * <p>An urgent move switches as soon as it is prepared. The others wait until membership is stable,
  * and switch at a {@link Pace}. Each stop waits for another replica if it would stop the last one
@@ -116,7 +116,7 @@ final class Switches {
       HostNode next = world.hosts().next(slot.rank()).orElseThrow();
       boolean isPaced = world.goal().isMoving(slot.rank()) && !plan.urgent().contains(slot.rank());
       Optional<Delay> delay =
-          stopDelay(world, slot, due)
+          stopDelay(world, slot, due, plan.retired().contains(slot.rank()))
               .or(() ->
                   isPaced ? membership.or(() -> paceDelay(world, next, pace)) : Optional.empty());
       if (delay.isEmpty()) {
@@ -135,6 +135,9 @@ final class Switches {
         .filter(slot -> plan.preempted().contains(slot.rank()))
         .map(slot -> new WorldEvent.ProcWarning(slot.proc(), PREEMPTION))
         .forEach(warning -> world.publish(new WorldUpdate.Notice(warning)));
+    ServiceWorkload.of(world)
+        .replicas()
+        .makeOptional(confirmed.stream().mapToInt(ProcSlot::rank).filter(plan.retired()::contains));
     world.goal().outdate(confirmed, Cause.RESTART); // those that don't move have no goal yet
     launcher.stopImmediately(world, confirmed);
     ServiceWorkload.of(world).lastPlan(LastPlan.of(world).with(causes(delays)));
@@ -170,9 +173,11 @@ final class Switches {
     IntStream ranks =
         IntStream.concat(
             world.queue().readyToStop().toSet().stream(),
-            Stream.concat(plan.preempted().stream(), plan.suspended().stream())
+            Stream.of(plan.preempted(), plan.suspended(), plan.retired())
+                .flatMap(Set::stream)
                 .mapToInt(rank -> rank));
     return world.ranks().get(RankSet.of(ranks)).stream()
+        .filter(slot -> slot.state().isActive())
         .filter(slot -> !plan.obstacles().containsKey(slot.rank()))
         .filter(slot -> ServiceMembers.of(world).awaitedPreparation(slot).isEmpty())
         .toList();
@@ -182,9 +187,16 @@ final class Switches {
    * Returns why a member can't stop now, however urgent that is.
    *
    * @param due the ranks of its service that are about to stop
+   * @param isForGood whether no member will take its place
    */
-  private Optional<Delay> stopDelay(WorldState world, ProcSlot slot, Set<Integer> due) {
-    if (ServiceMembers.of(world).awaitsReplica(slot, due)) {
+  private Optional<Delay> stopDelay(
+      WorldState world, ProcSlot slot, Set<Integer> due, boolean isForGood) {
+    ServiceMembers members = ServiceMembers.of(world);
+    boolean isLast =
+        isForGood
+            ? members.isServing(slot) && members.steadyReplicas(slot, due).findAny().isEmpty()
+            : members.awaitsReplica(slot, due);
+    if (isLast) {
       return Optional.of(new Delay(WaitReason.LAST_REPLICA));
     }
     return slot.host()

@@ -53,7 +53,8 @@ final class LastStates {
         state.restartsLostRanks(),
         state.gracePeriod(),
         state.inputs(),
-        false);
+        false,
+        state.replicas());
   }
 
   /**

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.slf4j.event.Level;
 
 /** An action that the core has decided on; {@code EffectRunner} runs it. */
 public sealed interface Effect {
@@ -102,6 +103,9 @@ public sealed interface Effect {
 
   /** Logs that ranks of a service have begun to move, and why. */
   record LogMove(WorldId world, RankSet ranks, HostNode host, String why) implements Effect {}
+
+  /** Logs a decision about a service. */
+  record LogService(WorldId world, Level level, String text) implements Effect {}
 
   /** Notifies the host that no world uses it. */
   record RefuseHost(HostNode host, Refusal refusal) implements Effect {}

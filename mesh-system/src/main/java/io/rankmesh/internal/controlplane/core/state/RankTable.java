@@ -89,11 +89,12 @@ public final class RankTable {
 
   private IntStream absentFrom(RankRuns some) {
     return IntStream.iterate(
-        some.nextAbsent(0), rank -> rank < size(), rank -> some.nextAbsent(rank + 1));
+            some.nextAbsent(0), rank -> rank < end(), rank -> some.nextAbsent(rank + 1))
+        .filter(world::hasRank);
   }
 
   public boolean isUnplaced(int rank) {
-    return rank < size() && !slots.containsKey(rank);
+    return world.hasRank(rank) && !slots.containsKey(rank);
   }
 
   public int countUnplaced() {
@@ -114,12 +115,17 @@ public final class RankTable {
 
   public int countWithoutPlace() {
     // A proc that has joined before the creation of its world may be outside the shape.
-    long outside = from(size()).filter(slot -> hasPlace(slot.rank())).count();
+    long outside = from(end()).filter(slot -> hasPlace(slot.rank())).count();
     return size() - withPlace.size() + (int) outside;
   }
 
   /** Returns the number of ranks; unlimited before the world is created, when any rank may join. */
   private int size() {
+    return world.request().isPresent() ? world.size() : Integer.MAX_VALUE;
+  }
+
+  /** Returns the first number above all ranks. */
+  private int end() {
     return world.request().isPresent() ? world.shape().size() : Integer.MAX_VALUE;
   }
 
@@ -213,6 +219,24 @@ public final class RankTable {
             Optional.empty(),
             slot.lostIncarnation(),
             slot.state()));
+  }
+
+  /** Forgets a rank that has no process, because the world no longer has it. */
+  public void remove(int rank) {
+    ProcSlot slot = slots.remove(rank);
+    if (slot != null) {
+      Assignment stored = slot.toAssignment(world.procsPerHost());
+      present.remove(rank);
+      withPlace.remove(rank);
+      byState.update(rank, Optional.of(slot.state().getClass()), Optional.empty());
+      byAssignment.update(rank, Optional.of(stored), Optional.empty());
+      byHostRank.update(rank, slot.hostRank(), Optional.empty());
+      moved -= stored.movedTo().isPresent() ? 1 : 0;
+      newestIncarnation = ProcSlot.NEVER; // the rank may have used it, and may come back
+      world.changed();
+      world.hosts().vacate(slot.hostRank(), Optional.empty());
+      world.queue().add(rank);
+    }
   }
 
   /**

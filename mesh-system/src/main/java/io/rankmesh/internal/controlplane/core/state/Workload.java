@@ -1,8 +1,11 @@
 package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.admin.WorldCause;
+import io.rankmesh.internal.protocol.Change;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.internal.protocol.service.ShardMap;
+import io.rankmesh.protocol.Refusal;
 import io.rankmesh.service.ServiceNode;
 import io.rankmesh.service.WaitReason;
 import java.time.Duration;
@@ -41,6 +44,26 @@ public interface Workload {
   /** Returns whether a host has the code to run the ranks. */
   default boolean canRunOn(HostNode host) {
     return true;
+  }
+
+  /**
+   * Returns the ranks of each shard, if the world is a service. They may leave gaps in its shape.
+   */
+  default Optional<ShardMap> shards() {
+    return Optional.empty();
+  }
+
+  /**
+   * Changes how many replicas some shards should have.
+   *
+   * @return why that is not possible, in which case nothing has changed
+   */
+  default Optional<Refusal> setReplicas(Change.SetReplicas change) {
+    return Optional.of(
+        new Refusal(
+            "world " + change.world().name(),
+            "it is not a service",
+            "only the shards of a service have replicas"));
   }
 
   /** Returns the number of ranks that the workload has left without a host. */
@@ -137,5 +160,6 @@ public interface Workload {
     return List.of();
   }
 
-  default void loadAbsences(List<WorldRecord.Absence> stored) {}
+  /** Restores what the world's record has for its workload. */
+  default void load(WorldRecord.Created record) {}
 }

@@ -5,7 +5,8 @@ import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.protocol.WorldRecord;
 import io.rankmesh.internal.protocol.WorldUpdate;
-import io.rankmesh.internal.protocol.service.ServiceLayout;
+import io.rankmesh.internal.protocol.service.ReplicaTable;
+import io.rankmesh.internal.protocol.service.ShardMap;
 import io.rankmesh.internal.rootcause.FailureHistory;
 import io.rankmesh.protocol.host.ProcessGroup.RestartCounts;
 import io.rankmesh.protocol.system.ProcLifecycle;
@@ -228,9 +229,21 @@ public final class WorldState {
     return request.map(WorldRequest::shape).orElse(Shape.unknown());
   }
 
-  /** Returns the shape of a service, and the dimension of its replicas. */
-  public ServiceLayout layout() {
-    return ServiceLayout.of(shape(), labels());
+  /** Changes the shape of a service whose replicas have changed. No other rank is affected. */
+  public void reshape(Shape shape, Labels labels) {
+    request = request.map(before -> before.withShape(shape, labels));
+    unpublished.status();
+    changed();
+  }
+
+  /** Returns the number of ranks. */
+  public int size() {
+    return workload.shards().map(ShardMap::size).orElseGet(() -> shape().size());
+  }
+
+  /** Returns the table of a service that has replicas. */
+  public Optional<ReplicaTable> replicas() {
+    return workload.shards().flatMap(ShardMap::table);
   }
 
   public int procsPerHost() {
@@ -315,8 +328,9 @@ public final class WorldState {
     return ranks.get(proc.rank().value());
   }
 
-  /** Returns whether the rank is in the shape. Before the creation, any rank is. */
+  /** Returns whether the world has a rank. Before its creation, it has any. */
   public boolean hasRank(int rank) {
-    return request.isEmpty() || rank < shape().size();
+    return request.isEmpty()
+        || (rank < shape().size() && workload.shards().map(all -> all.contains(rank)).orElse(true));
   }
 }

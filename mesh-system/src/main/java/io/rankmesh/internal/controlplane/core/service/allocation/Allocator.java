@@ -66,7 +66,7 @@ public final class Allocator {
     Map<Integer, HostNode> targets = new LinkedHashMap<>();
     for (Service each : cluster.services()) {
       for (int number : each.id().equals(service) ? ranks : List.<Integer>of()) {
-        ServiceRank rank = each.ranks().get(number);
+        ServiceRank rank = each.rankOrReplica(number);
         List<Host> hosts =
             each.hosts().stream()
                 .filter(host -> !rank.lastRanOn(host) && isPermitted.test(host.id()))
@@ -86,6 +86,7 @@ public final class Allocator {
 
   private void run(Phase phase) {
     switch (phase) {
+      case RETIRE -> cluster.services().forEach(Retirement::plan);
       case RESUME -> resume();
       case RETURN -> cluster.services().forEach(Returns::plan);
       case PLACE -> {
@@ -111,6 +112,10 @@ public final class Allocator {
   }
 
   private void review(ServiceRank rank, Host target) {
+    if (rank.isRetired()) {
+      cancelled.put(rank, new Ruling.Declined("its shard gives it up"));
+      return;
+    }
     rank.decide(Decision.NONE);
     Ruling ruling = Rules.mayTake(rank, target, Purpose.CONTINUE);
     if (!ruling.isYes()) {
@@ -178,7 +183,9 @@ public final class Allocator {
       plan.suspended().add(number);
     } else if (decision.obstacle().isPresent()) {
       plan.obstacles().put(number, decision.obstacle().get());
-    } else if (decision.isPreempted()) {
+    } else if (rank.isRetired()) {
+      plan.retired().add(number);
+    } else if (decision.equals(Decision.PREEMPTED)) {
       plan.preempted().add(number);
     } else if (rank.isJustPlaced() || rank.state() == ServiceRank.State.ABSENT) {
       plan.placed().put(number, new Plan.Place(rank.plannedHost().id(), rank.phase()));

@@ -2,7 +2,6 @@ package io.rankmesh.internal.controlplane.core.service.allocation;
 
 import io.rankmesh.internal.controlplane.core.service.model.Cluster;
 import io.rankmesh.internal.controlplane.core.service.model.Decision;
-import io.rankmesh.internal.controlplane.core.service.model.Host;
 import io.rankmesh.internal.controlplane.core.service.model.Ruling;
 import io.rankmesh.internal.controlplane.core.service.model.ServiceRank;
 import io.rankmesh.internal.controlplane.core.service.model.Snapshot;
@@ -10,9 +9,7 @@ import io.rankmesh.internal.controlplane.core.service.rules.Rules;
 import io.rankmesh.service.WaitReason;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Places the ranks that need a host. Every shard gets a first replica before any gets a second, and
@@ -45,15 +42,15 @@ final class Placing {
    * serves, so that the last replica of a shard need not stop.
    */
   private static List<ServiceRank> byPriority(Cluster cluster) {
-    Map<ServiceRank, Long> sizes = new HashMap<>();
+
     return cluster
         .ranks()
-        .filter(rank -> !rank.isPlaced() && !rank.awaitsNode())
+        .filter(rank -> !rank.isPlaced() && !rank.awaitsNode() && !rank.isRetired())
         .sorted(
             Comparator.comparing((ServiceRank rank) -> rank.service().isBeingRemoved())
                 .thenComparing(rank -> !rank.host().isUsable())
                 .thenComparing(Placing::replacesNoMember)
-                .thenComparingLong(rank -> -sizes.computeIfAbsent(rank, Placing::size))
+                .thenComparingLong(rank -> -rank.shard().bytes())
                 .thenComparing(ServiceRank::state)
                 .thenComparingInt(rank -> rank.shard().number()))
         .toList();
@@ -61,14 +58,6 @@ final class Placing {
 
   private static boolean replacesNoMember(ServiceRank rank) {
     return rank.isNew() && rank.otherReplicas().stream().noneMatch(ServiceRank::isOnLeavingHost);
-  }
-
-  private static long size(ServiceRank rank) {
-    long size = 0;
-    for (Host host : rank.service().hosts()) {
-      size = Math.max(size, host.bytesOf(rank));
-    }
-    return size;
   }
 
   /** A shard is not given up for lack of room while nodes may be about to declare its service. */

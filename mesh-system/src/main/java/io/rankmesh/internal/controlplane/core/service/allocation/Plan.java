@@ -18,6 +18,7 @@ import java.util.TreeSet;
  * @param placed the ranks that get another host: they start there, or begin to move there
  * @param preempted the replicas that must stop, because a shard with fewer replicas needs their
  *     room
+ * @param retired the replicas that their shards give up: they stop, and then no longer exist
  * @param suspended the replicas that stop with their node, and then wait for it to return
  * @param obstacles the ranks that should start or move, and why they can't
  * @param urgent the ranks whose moves should not wait for a quiet moment
@@ -28,6 +29,7 @@ public record Plan(
     Map<Integer, Ruling> cancelled,
     Map<Integer, Place> placed,
     Set<Integer> preempted,
+    Set<Integer> retired,
     Set<Integer> suspended,
     Map<Integer, Ruling.Objection> obstacles,
     Set<Integer> urgent,
@@ -42,6 +44,7 @@ public record Plan(
     return new Plan(
         new TreeMap<>(),
         new TreeMap<>(),
+        new TreeSet<>(),
         new TreeSet<>(),
         new TreeSet<>(),
         new TreeMap<>(),

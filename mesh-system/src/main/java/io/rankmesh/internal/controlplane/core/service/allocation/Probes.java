@@ -32,7 +32,7 @@ final class Probes {
   private static void probe(Host host, Tally tally) {
     host.service().ranks().stream()
         .filter(rank -> Rules.mayMove(rank, host, Purpose.PROBE))
-        .filter(rank -> rank.gainsZoneOn(host) || tally.evensOut(rank.host(), host))
+        .filter(rank -> rank.gainsZoneOn(host) || tally.evensOut(rank.shard(), rank.host(), host))
         .min(
             Comparator.comparing((ServiceRank rank) -> !host.hasFaultWith(rank.shard()))
                 .thenComparing(rank -> !host.hasFilesOf(rank.shard()))

@@ -10,7 +10,6 @@ import io.rankmesh.internal.controlplane.core.service.rules.Purpose;
 import io.rankmesh.internal.controlplane.core.service.rules.Rules;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.IntSummaryStatistics;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -30,7 +29,8 @@ final class Returns {
   static void plan(Service service) {
     List<List<ServiceRank>> absences =
         service.absences().stream()
-            .map(ranks -> ranks.stream().filter(rank -> !rank.isPlaced()).toList())
+            .map(ranks ->
+                ranks.stream().filter(rank -> !rank.isPlaced() && !rank.isRetired()).toList())
             .toList();
     Set<ServiceRank> waiting = new LinkedHashSet<>();
     absences.forEach(waiting::addAll);
@@ -56,12 +56,13 @@ final class Returns {
       return List.of();
     }
     List<Host> usable = service.hosts().stream().filter(Host::isUsable).toList();
-    IntSummaryStatistics counts = usable.stream().mapToInt(Host::rankCount).summaryStatistics();
+    double mean = usable.stream().mapToDouble(Host::load).average().orElse(0);
     List<Host> lackingRanks =
         usable.stream()
             .filter(host ->
-                host.rankCount()
-                    < (host.report().isReady() ? (int) counts.getAverage() : service.share()))
+                host.report().isReady()
+                    ? host.load() + service.smallestWeight() <= mean * host.size()
+                    : host.load() < host.fairLoad())
             .toList();
     return absences.stream()
         .flatMap(ranks -> lackingRanks.stream().map(host -> Match.of(ranks, host)))

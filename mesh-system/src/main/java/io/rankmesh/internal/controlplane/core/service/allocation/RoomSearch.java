@@ -34,6 +34,8 @@ import java.util.function.Predicate;
  */
 final class RoomSearch {
 
+  private static final int MAX_EXACT_KINDS = 100;
+
   /** What the search may do to other ranks, from the least harm to the most. */
   private enum Means {
     /** Choose other hosts for ranks that this plan has only just placed. */
@@ -43,7 +45,8 @@ final class RoomSearch {
   }
 
   /** Searches of one kind fail on the same hosts. */
-  private record Kind(Service service, int placedReplicas, boolean isBroken, Means means) {}
+  private record Kind(
+      Service service, long size, int placedReplicas, boolean isBroken, Means means) {}
 
   private final Cluster cluster;
   private final Journal journal;
@@ -81,13 +84,14 @@ final class RoomSearch {
     this.cluster = cluster;
     this.journal = cluster.journal();
     this.hasSeveralSizes =
-        cluster
-                .hosts()
-                .map(host -> host.report().rankBytes())
-                .filter(bytes -> bytes > 0)
-                .distinct()
-                .count()
-            > 1;
+        cluster.hosts().map(Host::report).anyMatch(report -> report.shardBytes().isPresent())
+            || cluster
+                    .hosts()
+                    .map(host -> host.report().rankBytes())
+                    .filter(bytes -> bytes > 0)
+                    .distinct()
+                    .count()
+                > 1;
     this.mostReplicas =
         cluster.ranks().mapToInt(rank -> rank.shard().replicas().size()).max().orElse(0);
   }
@@ -101,7 +105,13 @@ final class RoomSearch {
     }
     cluster.services().forEach(service -> spare.put(service, hostsWithRoom(service)));
     for (Means means : Means.values()) {
-      Kind kind = new Kind(rank.service(), rank.placedReplicas(), rank.shard().isBroken(), means);
+      Kind kind =
+          new Kind(
+              rank.service(),
+              sizeClass(rank),
+              rank.placedReplicas(),
+              rank.shard().isBroken(),
+              means);
       Set<Host> visited = deadEnds.computeIfAbsent(kind, first -> new HashSet<>());
       if (visited.size() < rank.service().hosts().size() && mayHelp(kind)) {
         Set<Host> before = Set.copyOf(visited);
@@ -112,6 +122,18 @@ final class RoomSearch {
       }
     }
     return false;
+  }
+
+  /**
+   * A smaller rank may fit where a larger one has failed. But thousands of sizes in a full cluster
+   * would take as many searches, so the later ones count as equal within a factor of two.
+   */
+  private long sizeClass(ServiceRank rank) {
+    long bytes = rank.shard().bytes();
+    return deadEnds.size() < MAX_EXACT_KINDS
+            || rank.service().smallestWeight() == rank.service().largestWeight()
+        ? bytes
+        : Long.highestOneBit(bytes);
   }
 
   /** Rules out the means that can't help, which keeps a plan for a full cluster quick. */
@@ -126,7 +148,10 @@ final class RoomSearch {
 
   private static List<Host> hostsWithRoom(Service service) {
     return service.hosts().stream()
-        .filter(host -> host.isUsable() && host.report().rankBytes() <= host.room().freeBytes())
+        .filter(host ->
+            host.isUsable()
+                && Math.min(host.report().rankBytes(), service.smallestWeight())
+                    <= host.room().freeBytes())
         .toList();
   }
 

@@ -10,14 +10,15 @@ import io.rankmesh.internal.controlplane.core.service.rules.Rules;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Evens out the hosts of a service by moves to hosts that already have the files of the shards, as
@@ -56,39 +57,56 @@ final class WarmMoves {
   private void fill() {
     List<Host> receivers =
         new ArrayList<>(service.hosts().stream().filter(Host::isUsable).toList());
-    IntSummaryStatistics counts = receivers.stream().mapToInt(tally::least).summaryStatistics();
+    double mean = receivers.stream().mapToDouble(tally::least).average().orElse(0);
     while (!receivers.isEmpty()) {
-      Host emptiest = Collections.min(receivers, Comparator.comparingInt(tally::most));
-      int donorCount = Math.max((int) counts.getAverage() + 1, tally.most(emptiest) + 2);
-      if (donorCount > counts.getMax()) {
-        return;
-      } else if (emptiest
+      Host emptiest =
+          Collections.min(
+              receivers, Comparator.comparingDouble(host -> tally.most(host) / host.size()));
+      Map<Long, Set<Host>> donors = new HashMap<>();
+      Predicate<Shard> isBrought =
+          shard -> {
+            Set<Host> own =
+                donors.computeIfAbsent(shard.weight(), _ -> donors(shard, emptiest, mean));
+            return !own.isEmpty() && bring(shard, emptiest, own, new HashSet<>());
+          };
+      if (emptiest
           .storedShards()
-          .noneMatch(shard -> bring(shard, emptiest, donorCount, new HashSet<>()))) {
+          .filter(shard -> shard.replicas().stream().noneMatch(rank -> rank.isPlannedOn(emptiest)))
+          .noneMatch(isBrought)) {
         receivers.remove(emptiest);
       }
     }
+  }
+
+  /** Returns the hosts that can spare a rank of a shard's weight for another host. */
+  private Set<Host> donors(Shard shard, Host to, double meanLoad) {
+    return service.hosts().stream()
+        .filter(
+            from -> tally.least(from) > meanLoad * from.size() && tally.evensOut(shard, from, to))
+        .collect(Collectors.toSet());
   }
 
   /**
    * Moves a replica of a shard to a host. Returns false, and changes nothing, if none can be
    * spared.
    *
-   * @param donorCount the fewest ranks with which a host can spare one
+   * @param donors the hosts that can spare one
    * @param visited the hosts that this search has already tried to take a rank from
    */
-  private boolean bring(Shard shard, Host to, int donorCount, Set<Host> visited) {
+  private boolean bring(Shard shard, Host to, Set<Host> donors, Set<Host> visited) {
     List<ServiceRank> replicas =
         shard.replicas().stream()
             .filter(rank -> isMovable.test(rank) && !origins.containsKey(rank))
-            .sorted(Comparator.comparingInt(rank -> -tally.least(rank.plannedHost())))
+            .sorted(
+                Comparator.comparingDouble(
+                    rank -> -tally.least(rank.plannedHost()) / rank.plannedHost().size()))
             .toList();
     for (ServiceRank rank : replicas) {
       Host from = rank.plannedHost();
-      boolean canSpare = tally.least(from) >= donorCount;
+      boolean canSpare = donors.contains(from);
       if (mayTake(rank, to)
           && visited.add(from)
-          && moveIf(rank, to, () -> canSpare || takeBack(from, donorCount, visited))) {
+          && moveIf(rank, to, () -> canSpare || takeBack(from, shard.weight(), donors, visited))) {
         origins.put(rank, from);
         return true;
       }
@@ -96,13 +114,17 @@ final class WarmMoves {
     return false;
   }
 
-  /** Returns a rank to the host that has given it up, if another replica can move in its place. */
-  private boolean takeBack(Host donor, int donorCount, Set<Host> visited) {
+  /**
+   * Returns a rank of this weight to the host that has given it up, if another replica can move in
+   * its place.
+   */
+  private boolean takeBack(Host donor, long weight, Set<Host> donors, Set<Host> visited) {
     for (ServiceRank given : List.copyOf(origins.keySet())) {
       Host receiver = given.plannedHost();
       if (donor.equals(origins.get(given))
+          && given.shard().weight() == weight
           && mayTake(given, donor)
-          && moveIf(given, donor, () -> bring(given.shard(), receiver, donorCount, visited))) {
+          && moveIf(given, donor, () -> bring(given.shard(), receiver, donors, visited))) {
         origins.remove(given);
         return true;
       }

@@ -16,6 +16,7 @@ public final class Cluster {
   private final int absentNodes;
   private final int zones;
   private final String incomingVersion;
+  private final boolean hasResizedShards;
   private RolloutState state = RolloutState.STABLE;
 
   public Cluster(Snapshot snapshot) {
@@ -25,6 +26,7 @@ public final class Cluster {
             .filter(node -> node.availability() == Availability.USABLE)
             .toList();
     this.usableNodes = usable.size();
+    this.hasResizedShards = snapshot.services().stream().anyMatch(it -> !it.resized().isEmpty());
     this.absentNodes =
         snapshot.services().stream().mapToInt(it -> it.absences().size()).max().orElse(0);
     this.zones =
@@ -66,6 +68,11 @@ public final class Cluster {
 
   public Stream<ServiceRank> ranks() {
     return services.stream().flatMap(service -> service.ranks().stream());
+  }
+
+  /** Returns whether any shard {@linkplain Shard#isResized is resized}. */
+  public boolean hasResizedShards() {
+    return hasResizedShards;
   }
 
   public int usableNodes() {

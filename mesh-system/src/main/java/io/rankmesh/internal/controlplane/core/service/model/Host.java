@@ -28,6 +28,8 @@ public final class Host {
   private final Set<Integer> blockedShards;
   private NodeState state = NodeState.NEW;
   private boolean hadRanks;
+  private long load;
+  private double size = 1;
 
   /**
    * @param node empty for a host that has ranks of the service, but has not reported it to this
@@ -103,7 +105,7 @@ public final class Host {
 
   /** Returns the size of a rank on this host. Another release may declare another one. */
   public long bytesOf(ServiceRank rank) {
-    return report.rankBytes();
+    return report.bytesOf(rank.shard().number());
   }
 
   /** Returns whether a further rank fits beside those that the plan has on the node so far. */
@@ -121,6 +123,7 @@ public final class Host {
         Optional.ofNullable(zone),
         version,
         report.rankBytes(),
+        report.replicas().map(replicas -> (int) replicas.sum(service.shards().size())),
         room.capacityBytes(),
         Math.min(room.peakBytes(), room.capacityBytes()), // the rest waits for room
         whyNotReady);
@@ -135,6 +138,49 @@ public final class Host {
 
   public int rankCount() {
     return ranks.size();
+  }
+
+  /** Returns the sum of the {@linkplain Shard#weight weights} of its {@link #ranks}. */
+  public long load() {
+    return load;
+  }
+
+  /**
+   * Returns its capacity relative to the mean of the usable hosts. For a service that declares no
+   * sizes, all hosts are equally large.
+   */
+  public double size() {
+    return size;
+  }
+
+  void compareWith(double meanCapacity) {
+    size = Math.max(1, room.capacityBytes()) / meanCapacity;
+  }
+
+  /** Returns its {@link #load} if all usable hosts were filled to the same share. */
+  public double fairLoad() {
+    return fairLoadAmong(service.usableHosts());
+  }
+
+  /** Returns its {@link #fairLoad} if this many nodes shared the service. */
+  public double fairLoadAmong(int nodes) {
+    return service.weight() * size / Math.max(1, nodes);
+  }
+
+  /**
+   * Returns how much a further weight would take the host away from its {@link #fairLoad}, if it
+   * had some load; negative if it would come closer. Ranks can't be divided, so all loads between
+   * the two nearest multiples of the largest one count as fair.
+   */
+  public double unfairness(long someLoad, long added) {
+    double lower = Math.floor(fairLoad() / service.largestWeight()) * service.largestWeight();
+    double before =
+        someLoad - Math.clamp((double) someLoad, lower, lower + service.largestWeight());
+    double after =
+        someLoad
+            + added
+            - Math.clamp((double) (someLoad + added), lower, lower + service.largestWeight());
+    return (after - before) * (after + before) / size;
   }
 
   /** Returns whether any rank was on this host or on its way there before this plan. */
@@ -154,12 +200,16 @@ public final class Host {
 
   void add(ServiceRank rank) {
     ranks.add(rank);
-    room.count(1, bytesOf(rank), holds(rank) ? 0 : bytesOf(rank));
+    load += rank.shard().weight();
+    room.count(rank.shard(), 1);
+    room.count(bytesOf(rank), holds(rank) ? 0 : bytesOf(rank));
   }
 
   void remove(ServiceRank rank) {
     ranks.remove(rank);
-    room.count(-1, -bytesOf(rank), holds(rank) ? 0 : -bytesOf(rank));
+    load -= rank.shard().weight();
+    room.count(rank.shard(), -1);
+    room.count(-bytesOf(rank), holds(rank) ? 0 : -bytesOf(rank));
   }
 
   // Its shards
@@ -175,12 +225,12 @@ public final class Host {
 
   /** Returns the ranks that have failed to start here, wherever they are now. */
   public Stream<ServiceRank> failedRanks() {
-    return report.failed().ranks().stream().sorted().map(service.ranks()::get);
+    return report.failed().ranks().stream().sorted().map(service::rankOrReplica);
   }
 
   /** Returns the ranks whose loads are overdue here. */
   public Stream<ServiceRank> overdueRanks() {
-    return report.loads().overdue().stream().map(service.ranks()::get);
+    return report.loads().overdue().stream().map(service::rankOrReplica);
   }
 
   /** Returns the shards of which a replica has failed to start here, or has an overdue load. */

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 /** Knows the phase that a plan is in, and can undo the decisions of a search that has failed. */
 public final class Journal {
   private final Deque<Runnable> undo = new ArrayDeque<>();
-  private Phase phase = Phase.RESUME;
+  private Phase phase = Phase.RETIRE;
 
   public void begin(Phase next) {
     phase = next;

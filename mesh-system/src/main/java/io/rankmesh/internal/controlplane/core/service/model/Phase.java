@@ -2,6 +2,9 @@ package io.rankmesh.internal.controlplane.core.service.model;
 
 /** The phases of a plan, in their order. Necessary moves come before optional ones. */
 public enum Phase {
+  /** Chooses the replicas that shards with too many give up. */
+  RETIRE("their shards keep them", /* isFinal= */ false),
+
   /** Lets members stay and moves go on, as far as the rules still allow that. */
   RESUME("they were there or on their way", /* isFinal= */ false),
   /** Lets replicas wait for their node, and gives them back to one that has returned. */

@@ -13,6 +13,7 @@ public final class Room {
   private long plannedBytes;
   private long peakBytes;
   private int rankCount;
+  private long weight;
 
   Room(NodeInfo node) {
     this(node.resources().capacityBytes());
@@ -21,7 +22,8 @@ public final class Room {
       for (int rank : report.loads().held()) {
         boolean mayStayForGood =
             !blocked.isEmpty() && blocked.contains(report.layout().shardOf(rank));
-        count(0, mayStayForGood ? report.rankBytes() : 0, report.rankBytes());
+        long bytes = report.bytesOf(report.layout().shardOf(rank));
+        count(mayStayForGood ? bytes : 0, bytes);
       }
     }
   }
@@ -58,9 +60,24 @@ public final class Room {
     return hosts;
   }
 
-  /** Adds to the three sums, or subtracts from them. */
-  void count(int ranks, long planned, long peak) {
-    rankCount += ranks;
+  /** Returns the {@linkplain Shard#bytes sizes} of the ranks that are planned for the node. */
+  public long weight() {
+    return weight;
+  }
+
+  /** Returns the part of the capacity that ranks of this {@link #weight} use. */
+  public double shareOf(double weight) {
+    return weight / Math.max(1, capacityBytes);
+  }
+
+  /** Adds planned replicas of a shard, or subtracts them. */
+  void count(Shard shard, int replicas) {
+    rankCount += replicas;
+    weight += replicas * shard.bytes();
+  }
+
+  /** Adds to the planned memory and to its peak, or subtracts from them. */
+  void count(long planned, long peak) {
     plannedBytes += planned;
     peakBytes += peak;
   }

@@ -1,13 +1,16 @@
 package io.rankmesh.internal.controlplane.core.service.model;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.internal.controlplane.core.service.model.Snapshot.Availability;
 import io.rankmesh.internal.controlplane.core.service.model.Snapshot.NodeInfo;
-import io.rankmesh.internal.controlplane.core.service.model.Snapshot.RankInfo;
 import io.rankmesh.internal.controlplane.core.service.model.Snapshot.ServiceInfo;
 import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.service.PerShard;
 import io.rankmesh.internal.protocol.service.ServiceReport;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +25,13 @@ public final class Service {
   private final List<Host> hosts = new ArrayList<>();
   private final List<Shard> shards;
   private final List<ServiceRank> ranks = new ArrayList<>();
-  private final int share;
+  private final Map<Integer, ServiceRank> byNumber = new HashMap<>();
+  private final int usableHosts;
+  private final boolean hasSizes;
+  private final long weight;
+  private final long largestWeight;
+  private final long smallestWeight;
+  private final boolean hasHostWithoutReplicas;
   private final int servingShards;
   private final boolean hasStoredShards;
   private final boolean mayLoseNode;
@@ -35,24 +44,56 @@ public final class Service {
   Service(Cluster cluster, ServiceInfo info, Function<NodeInfo, Room> rooms) {
     this.cluster = cluster;
     this.info = info;
-    this.shards = IntStream.range(0, info.layout().shards().size()).mapToObj(Shard::new).toList();
+    List<NodeInfo> nodes =
+        cluster.snapshot().nodes().stream()
+            .filter(node ->
+                node.reports().containsKey(info.id())
+                    && reportOf(node).layout().equals(info.layout()))
+            .toList();
+    int count = info.layout().shards();
+    PerShard bytes =
+        PerShard.combine(
+                count,
+                nodes.stream()
+                    .map(this::reportOf)
+                    .map(report -> report.shardBytes().orElse(PerShard.all(report.rankBytes()))),
+                Math::max)
+            .orElse(PerShard.all(0));
+    this.shards =
+        IntStream.range(0, count)
+            .mapToObj(shard -> new Shard(shard, bytes.get(shard), (int) info.replicas().get(shard)))
+            .toList();
+    info.resized().stream().mapToObj(shards::get).forEach(Shard::markResized);
+    this.weight = shards.stream().mapToLong(shard -> shard.weight() * shard.wantedReplicas()).sum();
+    this.largestWeight = Math.max(1, bytes.max());
+    this.smallestWeight = Math.max(1, bytes.min());
     Map<HostNode, Host> byId = new HashMap<>();
-    for (NodeInfo node : cluster.snapshot().nodes()) {
-      ServiceReport report = node.reports().get(info.id());
-      if (report != null && report.layout().equals(info.layout())) {
-        Host host = new Host(this, Optional.of(node), report, rooms.apply(node));
-        hosts.add(host);
-        byId.put(node.id(), host);
-      }
+    for (NodeInfo node : nodes) {
+      Host host = new Host(this, Optional.of(node), reportOf(node), rooms.apply(node));
+      hosts.add(host);
+      byId.put(node.id(), host);
     }
-    this.share = shareAmong((int) hosts.stream().filter(Host::isUsable).count());
+    DoubleSummaryStatistics capacities =
+        hosts.stream()
+            .filter(Host::isUsable)
+            .mapToDouble(host -> host.room().capacityBytes())
+            .summaryStatistics();
+    this.usableHosts = (int) capacities.getCount();
+    this.hasSizes = bytes.max() > 0;
+    if (hasSizes) {
+      hosts.forEach(host -> host.compareWith(Math.max(1, capacities.getAverage())));
+    }
+    this.hasHostWithoutReplicas =
+        hosts.stream().anyMatch(host -> host.report().replicas().isEmpty());
     Host unknown = unknownHost();
-    for (RankInfo rank : info.ranks()) {
-      Host host = rank.host().map(byId::get).orElse(unknown);
-      Optional<Host> target =
-          rank.target().map(id -> byId.computeIfAbsent(id, any -> unknownHost()));
-      ranks.add(new ServiceRank(this, ranks.size(), rank, host, target));
-    }
+    info.ranks()
+        .forEach((number, rank) -> {
+          Host host = rank.host().map(byId::get).orElse(unknown);
+          Optional<Host> target =
+              rank.target().map(id -> byId.computeIfAbsent(id, any -> unknownHost()));
+          ranks.add(new ServiceRank(this, number, rank, host, target));
+          byNumber.put(number, ranks.getLast());
+        });
     ranks.forEach(ServiceRank::findReplicas);
     this.servingShards = (int) shards.stream().filter(Shard::isServing).count();
     this.hasStoredShards = shards.stream().anyMatch(Shard::isStored);
@@ -63,6 +104,10 @@ public final class Service {
                     rank.hasMember() && rank.host().availability() == Availability.UNREACHABLE);
     this.hasRequestedMoves =
         ranks.stream().anyMatch(rank -> rank.isRequested() && rank.target().isPresent());
+  }
+
+  private ServiceReport reportOf(NodeInfo node) {
+    return requireNonNull(node.reports().get(info.id()));
   }
 
   private Host unknownHost() {
@@ -91,9 +136,14 @@ public final class Service {
     return shards;
   }
 
-  /** Returns all ranks, by their numbers. */
+  /** Returns all ranks, in the order of their numbers. */
   public List<ServiceRank> ranks() {
     return ranks;
+  }
+
+  /** Returns a rank, or another replica of its shard if a report names one that was given up. */
+  public ServiceRank rankOrReplica(int number) {
+    return byNumber.getOrDefault(number, shardOf(number).replicas().getFirst());
   }
 
   Shard shardOf(int rank) {
@@ -111,7 +161,7 @@ public final class Service {
   /** Returns the ranks of each node that may return, the oldest absence first. */
   public List<List<ServiceRank>> absences() {
     return info.absences().stream()
-        .map(absence -> absence.stream().mapToObj(ranks::get).toList())
+        .map(absence -> absence.stream().mapToObj(this::rankOrReplica).toList())
         .toList();
   }
 
@@ -138,12 +188,34 @@ public final class Service {
     isBeingRemoved = true;
   }
 
-  /** Returns the most ranks that a host has if they are spread evenly over the usable ones. */
-  public int share() {
-    return share;
+  /**
+   * Returns whether a host has declared no replicas, and so can run only the first of each shard.
+   */
+  public boolean hasHostWithoutReplicas() {
+    return hasHostWithoutReplicas;
   }
 
-  public int shareAmong(int nodes) {
-    return (info.ranks().size() + nodes - 1) / Math.max(1, nodes);
+  /** Returns whether any host has declared the sizes of the shards. */
+  public boolean hasSizes() {
+    return hasSizes;
+  }
+
+  int usableHosts() {
+    return usableHosts;
+  }
+
+  /**
+   * Returns the sum of the {@linkplain Shard#weight weights} of all replicas that it should have.
+   */
+  long weight() {
+    return weight;
+  }
+
+  public long largestWeight() {
+    return largestWeight;
+  }
+
+  public long smallestWeight() {
+    return smallestWeight;
   }
 }

@@ -43,10 +43,10 @@ public final class ServiceRank {
     this.target = target;
     this.state = state(info.proc(), host.report(), number);
     if (runsOn(host) && !host.report().loads().held().contains(number)) {
-      host.room().count(0, 0, host.bytesOf(this)); // the host has not reported it yet
+      host.room().count(0, host.bytesOf(this)); // the host has not reported it yet
     }
     if (runsOn(host) && hasOverdueMove()) {
-      host.room().count(0, host.bytesOf(this), 0); // it may never leave
+      host.room().count(host.bytesOf(this), 0); // it may never leave
     }
     this.decision = target.map(Decision::on).orElseGet(this::staying);
     Optional.ofNullable(decision.host()).ifPresent(planned -> planned.addFromSnapshot(this));
@@ -81,6 +81,11 @@ public final class ServiceRank {
 
   public int number() {
     return number;
+  }
+
+  /** Returns whether it is replica 0, which a service without replicas has too. */
+  public boolean isFirstReplica() {
+    return number == shard.number();
   }
 
   public Shard shard() {
@@ -165,7 +170,7 @@ public final class ServiceRank {
   }
 
   /** Returns whether its member has started, but seems to hang in a handler. */
-  private boolean isHung() {
+  public boolean isHung() {
     return isServing() && host.report().hung().containsKey(number);
   }
 
@@ -228,6 +233,10 @@ public final class ServiceRank {
 
   public boolean isPlaced() {
     return decision.host() != null;
+  }
+
+  public boolean isRetired() {
+    return decision.equals(Decision.RETIRED);
   }
 
   public boolean awaitsNode() {

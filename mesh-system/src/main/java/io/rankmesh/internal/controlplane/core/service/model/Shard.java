@@ -6,16 +6,44 @@ import java.util.List;
 /** The replicas of one part of a service's data. */
 public final class Shard {
   private final int number;
+  private final long bytes;
+  private final int wantedReplicas;
   private final List<ServiceRank> replicas = new ArrayList<>();
   private final List<Host> faultyHosts = new ArrayList<>();
   private boolean isStored;
+  private boolean isResized;
 
-  Shard(int number) {
+  Shard(int number, long bytes, int wantedReplicas) {
     this.number = number;
+    this.bytes = bytes;
+    this.wantedReplicas = wantedReplicas;
   }
 
   public int number() {
     return number;
+  }
+
+  /** Returns the largest size that a host has declared for a replica; 0 if none has. */
+  public long bytes() {
+    return bytes;
+  }
+
+  /** Returns what a replica counts for in the balance. An undeclared size weighs 1. */
+  public long weight() {
+    return Math.max(1, bytes);
+  }
+
+  public int wantedReplicas() {
+    return wantedReplicas;
+  }
+
+  /** Returns whether its number of replicas has changed while the cluster was at rest. */
+  public boolean isResized() {
+    return isResized;
+  }
+
+  void markResized() {
+    isResized = true;
   }
 
   public List<ServiceRank> replicas() {

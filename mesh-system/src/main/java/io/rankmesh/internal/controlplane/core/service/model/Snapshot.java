@@ -2,6 +2,7 @@ package io.rankmesh.internal.controlplane.core.service.model;
 
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.HostResources;
+import io.rankmesh.internal.protocol.service.PerShard;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.internal.protocol.service.ServiceReport;
 import io.rankmesh.topology.RankSet;
@@ -9,6 +10,7 @@ import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * What the allocator knows about a mesh.
@@ -57,7 +59,9 @@ public record Snapshot(List<NodeInfo> nodes, List<ServiceInfo> services, Members
    * One running service.
    *
    * @param hasBeenUp whether all its shards have ever served together
-   * @param ranks all its ranks, in order
+   * @param ranks all its ranks, by their numbers
+   * @param replicas how many replicas each shard should have
+   * @param resized the shards whose numbers of replicas have changed while the cluster was at rest
    * @param absences the ranks of each node that has gone or is going, and may still return; the
    *     oldest first
    */
@@ -65,7 +69,9 @@ public record Snapshot(List<NodeInfo> nodes, List<ServiceInfo> services, Members
       WorldId id,
       ServiceLayout layout,
       boolean hasBeenUp,
-      List<RankInfo> ranks,
+      SortedMap<Integer, RankInfo> ranks,
+      PerShard replicas,
+      RankSet resized,
       List<RankSet> absences) {}
 
   /**

@@ -126,7 +126,7 @@ public final class Trials {
             Comparator.comparingInt((ServiceRank rank) -> rank.replicasInZoneOf(host))
                 .thenComparing(rank -> !host.hasFilesOf(rank.shard()))
                 .thenComparing(rank -> rank.host().hasVersionOf(host))
-                .thenComparingInt(rank -> -rank.host().rankCount()))
+                .thenComparingDouble(rank -> -rank.host().load() / rank.host().size()))
         .ifPresent(rank -> rank.decide(Decision.on(host)));
   }
 

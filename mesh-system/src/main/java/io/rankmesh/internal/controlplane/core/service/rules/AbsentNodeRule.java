@@ -19,8 +19,7 @@ final class AbsentNodeRule implements Rule {
     boolean isKeptForAbsentNode =
         rank.isNew()
             && cluster.absentNodes() > 0
-            && host.rankCount()
-                >= rank.service().shareAmong(cluster.usableNodes() + cluster.absentNodes())
+            && host.load() >= host.fairLoadAmong(cluster.usableNodes() + cluster.absentNodes())
             && rank.otherReplicas().stream().anyMatch(ServiceRank::servesAtRest);
     return isKeptForAbsentNode ? NODE_ABSENT : Ruling.YES;
   }

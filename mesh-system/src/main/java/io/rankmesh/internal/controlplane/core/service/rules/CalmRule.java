@@ -31,7 +31,7 @@ final class CalmRule implements Rule {
         rank.service().cluster().state() == RolloutState.PAUSED
             && rank.isServing()
             && host.rankCount() > 0
-            && rank.plannedHost().rankCount() <= rank.service().share() + 1
+            && rank.plannedHost().load() - 2 * rank.shard().weight() < rank.plannedHost().fairLoad()
             && !rank.gainsZoneOn(host);
     return isSlight ? SLIGHT : Ruling.YES;
   }

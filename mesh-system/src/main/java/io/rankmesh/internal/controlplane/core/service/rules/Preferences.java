@@ -15,7 +15,7 @@ public final class Preferences {
 
   /** A property of hosts. The lower the cost, the better the host suits the rank. */
   private interface Preference {
-    int cost(ServiceRank rank, Host host);
+    double cost(ServiceRank rank, Host host);
   }
 
   /** All preferences. A later one only decides among hosts that are equal in the earlier ones. */
@@ -31,7 +31,8 @@ public final class Preferences {
           Preferences::exceedsItsShare,
           (rank, host) -> cost(!host.hasFilesOf(rank.shard())),
           Preferences::isOutgoingVersion,
-          (rank, host) -> host.rankCount(),
+          (rank, host) -> host.unfairness(host.load(), rank.shard().weight()),
+          Preferences::usedShare,
           (rank, host) -> host.room().rankCount());
 
   private Preferences() {}
@@ -81,7 +82,13 @@ public final class Preferences {
 
   /** Keeps a node that has many files, or the newest version, from getting all ranks. */
   private static int exceedsItsShare(ServiceRank rank, Host host) {
-    return cost(host.rankCount() > host.service().share());
+    return cost(host.load() - rank.shard().weight() >= host.fairLoad());
+  }
+
+  /** With half of the rank, which makes this the host that the balance would choose too. */
+  private static double usedShare(ServiceRank rank, Host host) {
+    long bytes = rank.shard().bytes();
+    return bytes == 0 ? 0 : host.room().shareOf(host.room().weight() + bytes / 2.0);
   }
 
   /** In a rolling update, a rank that goes to a new node need not move again. */
@@ -123,9 +130,9 @@ public final class Preferences {
 
   private static int compare(ServiceRank rank, Host one, Host other) {
     for (Preference preference : ALL) {
-      int order = preference.cost(rank, one) - preference.cost(rank, other);
+      double order = preference.cost(rank, one) - preference.cost(rank, other);
       if (order != 0) {
-        return order;
+        return order < 0 ? -1 : 1;
       }
     }
     return 0;

@@ -63,6 +63,7 @@ public final class Rules {
           only(new TrialRule(), SPREAD, BALANCE, PROBE),
           only(new ZoneRule(), SPREAD, BALANCE, PROBE),
           only(new FilesRule(), SWAP, SPREAD, BALANCE),
+          only(new ResizeRule(), BALANCE),
           only(new CalmRule(), BALANCE, PROBE));
 
   private static final Map<Purpose, List<Rule>> BY_PURPOSE = new EnumMap<>(Purpose.class);

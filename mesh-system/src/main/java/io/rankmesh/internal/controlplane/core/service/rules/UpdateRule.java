@@ -4,7 +4,6 @@ import io.rankmesh.internal.controlplane.core.service.model.Host;
 import io.rankmesh.internal.controlplane.core.service.model.RolloutState;
 import io.rankmesh.internal.controlplane.core.service.model.Room;
 import io.rankmesh.internal.controlplane.core.service.model.Ruling;
-import io.rankmesh.internal.controlplane.core.service.model.Service;
 import io.rankmesh.internal.controlplane.core.service.model.ServiceRank;
 import io.rankmesh.service.WaitReason;
 
@@ -24,7 +23,7 @@ final class UpdateRule implements Rule {
       return Ruling.YES;
     }
     boolean wouldMoveAgain =
-        rank.placedReplicas() > 0 && (missingRanks(host) == 0 || mayGetOwnZone(rank, host));
+        rank.placedReplicas() > 0 && (missingLoad(host) == 0 || mayGetOwnZone(rank, host));
     return wouldMoveAgain || takesRoomOfOthers(rank, host) ? UPDATE_IN_PROGRESS : Ruling.YES;
   }
 
@@ -37,16 +36,20 @@ final class UpdateRule implements Rule {
     Room room = host.room();
     long owed = 0;
     for (Host other : room.hosts()) {
-      if (!other.equals(host) && other.service().hasBeenUp()) {
-        owed += missingRanks(other) * other.report().rankBytes();
+      if (!other.equals(host) && other.service().hasBeenUp() && other.report().rankBytes() > 0) {
+        owed += missingLoad(other);
       }
     }
     return host.bytesOf(rank) > 0 && owed + host.bytesOf(rank) > room.freeBytes();
   }
 
-  /** Returns how many ranks a host lacks of its share, if all nodes come to declare its service. */
-  private static int missingRanks(Host host) {
-    Service service = host.service();
-    return Math.max(0, service.shareAmong(service.cluster().usableNodes()) - host.rankCount());
+  /**
+   * Returns what a host lacks of its share, in whole ranks, if all nodes come to declare its
+   * service.
+   */
+  private static long missingLoad(Host host) {
+    long unit = host.service().smallestWeight();
+    double missing = host.fairLoadAmong(host.service().cluster().usableNodes()) - host.load();
+    return Math.max(0, (long) Math.ceil(missing / unit) * unit);
   }
 }
