@@ -1,5 +1,7 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.internal.protocol.service.PerShard;
+
 import io.rankmesh.internal.protocol.HostResources;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.topology.WorldId;
@@ -60,12 +62,30 @@ final class Application {
   /** What outlasts the restart of a node. */
   record Machine(HostResources resources, Map<WorldId, Set<Integer>> disk) {}
 
-  record Service(WorldId id, ServiceLayout layout, boolean hasPreparation, long rankBytes) {}
+  /** A declaration. Those of the releases differ only in their replicas. */
+  record Service(WorldId id, ServiceLayout layout, boolean hasPreparation, PerShard bytes, Optional<PerShard> replicas) {
+    long bytesOf(int rank) {
+      return bytes.get(layout.shardOf(rank));
+    }
+
+    boolean areReplicas(int rank, int other) {
+      return layout.shardOf(rank) == layout.shardOf(other);
+    }
+
+    Service withReplicas(Optional<PerShard> others) {
+      return new Service(id, layout, hasPreparation, bytes, others);
+    }
+  }
 
   record Load(SimulatedHost host, WorldId service, int shard) {}
 
   Application(Mesh mesh) {
     this.mesh = mesh;
+  }
+
+  /** Returns the declaration of the hosts that start from now on. */
+  Service service(WorldId id) {
+    return services.stream().filter(service -> service.id().equals(id)).findAny().orElseThrow();
   }
 
   /** Returns the machine of a node that starts. It is sometimes replaced by an empty one. */

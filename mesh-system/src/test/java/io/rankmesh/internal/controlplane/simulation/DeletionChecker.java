@@ -1,5 +1,12 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import java.util.Collection;
+import java.util.NavigableMap;
+import io.rankmesh.internal.protocol.service.ShardMap;
+import java.util.TreeMap;
+import io.rankmesh.topology.WorldId;
+import static java.util.Objects.requireNonNullElse;
+
 import io.rankmesh.internal.controlplane.core.service.ServiceMembers;
 import io.rankmesh.internal.controlplane.core.service.ServiceWorkload;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
@@ -23,13 +30,20 @@ final class DeletionChecker {
   /** Since when the newest control plane has known that a rank may not serve. */
   private final Map<ProcId, Long> doubtedSince = new HashMap<>();
 
-  DeletionChecker(Mesh mesh) {
+  /** The replicas of each service, by the time since which it has had them. */
+ private final Map<WorldId, NavigableMap<Long, ShardMap>> history = new HashMap<>();
+
+DeletionChecker(Mesh mesh) {
     this.mesh = mesh;
   }
 
   /** Called after each input of the newest control plane. */
   void decided(Plane plane) {
     for (WorldState world : ServiceWorkload.allIn(plane.state())) {
+      NavigableMap<Long, ShardMap> own = history.computeIfAbsent(world.id(), _ -> new TreeMap<>());
+      if (own.isEmpty() || own.lastEntry().getValue() != PlacementChecker.shards(world)) {
+        own.put(mesh.clock.now(), PlacementChecker.shards(world));
+      }
       for (ProcSlot slot : world.ranks().all()) {
         if (ServiceMembers.of(world).isServing(slot)
             && !plane.state().hosts().isUnreachable(slot.host().orElseThrow().clusterNode())) {
@@ -43,9 +57,14 @@ final class DeletionChecker {
 
   void begins(SimulatedHost host, Application.Service service, int shard, long planSentAt) {
     long now = mesh.clock.now();
-    List<ProcId> replicas = service.layout().ranksOf(shard).mapToObj(service.id()::proc).toList();
+    // A replica that was added or given up while the plan was under way does not count.
+    NavigableMap<Long, ShardMap> all = history.get(service.id());
+    Collection<ShardMap> recent = all.tailMap(requireNonNullElse(all.floorKey(planSentAt - IN_TRANSIT), 0L)).values();
+    List<ProcId> replicas = recent.stream().flatMapToInt(map -> map.ranksOf(shard)).distinct()
+        .filter(rank -> recent.stream().allMatch(map -> map.contains(rank)) || servesWithout(host, service.id().proc(rank)))
+        .mapToObj(service.id()::proc).toList();
     List<ProcId> missing = replicas.stream().filter(rank -> !servesWithout(host, rank)).toList();
-    if (!missing.isEmpty()) {
+    if (!missing.isEmpty() || replicas.isEmpty()) {
       mesh.seen.add("spare copy deleted");
       mesh.checker.check(
           missing.size() < replicas.size()

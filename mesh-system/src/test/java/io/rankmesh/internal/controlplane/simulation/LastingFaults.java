@@ -163,7 +163,7 @@ final class LastingFaults {
               .forEach(shard -> problems.add(host + " lacks space, and keeps shard " + shard));
         }
       }
-      IntStream.range(0, world.shape().size())
+      PlacementChecker.shards(world).ranks().stream()
           .filter(
               rank -> LastPlan.of(world).whyUnplaced(rank).isPresent() && hasHostFor(world, rank))
           .forEach(rank -> problems.add(world.id().proc(rank) + " has no place"));
@@ -196,7 +196,7 @@ final class LastingFaults {
     if (fault() instanceof BrokenShard broken && broken.service().equals(world.id())) {
       long serving = servingShards(world.id()).count();
       return servingShards(world.id()).anyMatch(shard -> shard == broken.shard())
-          || 2 * serving < world.layout().shards().size();
+          || 2 * serving < spec(world.id()).layout().shards();
     }
     return lacksSpace(host);
   }
@@ -224,13 +224,11 @@ final class LastingFaults {
         host.services.report().values().stream().anyMatch(it -> it.failed().isBackingOff());
     return isFailing
         && servingShards(world.id()).anyMatch(other -> other == shard)
-        && world.ranks().get(RankSet.of(world.layout().ranksOf(shard))).stream()
+        && world.ranks().get(RankSet.of(PlacementChecker.shards(world).ranksOf(shard))).stream()
             .allMatch(slot -> !slot.hasProcess() || ServiceMembers.of(world).isServing(slot))
-        && world
-            .layout()
-            .ranksOf(shard)
+        && PlacementChecker.shards(world).ranksOf(shard)
             .noneMatch(PlacementChecker.ranksOn(world, host.id)::contains)
-        && world.layout().ranksOf(shard).noneMatch(report.failed().ranks()::contains);
+        && report.failed().ranks().stream().noneMatch(rank -> spec(world.id()).areReplicas(rank, shard));
   }
 
   private boolean isOf(SimulatedProc member, Load load) {
@@ -242,10 +240,7 @@ final class LastingFaults {
   }
 
   private Application.Service spec(WorldId id) {
-    return mesh.application.services.stream()
-        .filter(it -> it.id().equals(id))
-        .findAny()
-        .orElseThrow();
+    return mesh.application.service(id);
   }
 
   private LastingFault fault() {

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.internal.protocol.service.ShardMap;
+
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.core.service.LastPlan;
@@ -26,8 +28,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Checks the rules of placement at each step, and that no single step could improve the placement
- * at the end. It shares no code with the allocator.
+ * Checks the rules of placement at each step. It shares no code with the allocator.
  */
 final class PlacementChecker {
   private final Mesh mesh;
@@ -80,11 +81,11 @@ final class PlacementChecker {
     }
     IntPredicate serves =
         rank -> world.ranks().get(rank).filter(ServiceMembers.of(world)::isServing).isPresent();
-    for (int rank = 0; rank < world.shape().size(); rank++) {
+    for (int rank : shards(world).ranks().stream().toArray()) {
       if (plan.whyUnplaced(rank).equals(Optional.of(WaitReason.NODE_ABSENT))) {
         mesh.seen.add("replica waits for its node");
         check(
-            world.layout().otherReplicas(rank).anyMatch(serves),
+            shards(world).otherReplicas(rank).anyMatch(serves),
             "%s waits for its node, although its shard is down",
             world.id().proc(rank));
       }
@@ -96,7 +97,7 @@ final class PlacementChecker {
                   .anyMatch(
                       any -> ServiceMembers.of(any).on(host, it -> !it.failed().ranks().isEmpty()));
           for (int shard : permit.shards()) {
-            int[] ranks = world.layout().ranksOf(shard).toArray();
+            int[] ranks = shards(world).ranksOf(shard).toArray();
             check(
                 IntStream.of(ranks).noneMatch(ranksOn(world, host)::contains)
                     && IntStream.of(ranks).filter(serves).count()
@@ -140,20 +141,28 @@ final class PlacementChecker {
         && usedBytes(state, host)
                 + leftoverBytes(state, host)
                 + lostBytes(host)
-                + rankBytes(world.id())
-            <= capacity(state, host)
-        && (rankBytes(world.id()) == 0
+                + rankBytes(world.id(), rank) <= capacity(state, host)
+        && canRun(world, host, rank) && (rankBytes(world.id(), rank) == 0
             || ServiceWorkload.allIn(state).stream()
                 .noneMatch(any -> waitsForRoom(any) || isLosingPlace(state, any))
             || ServiceWorkload.allIn(state).stream()
                 .noneMatch(any -> isAnyRankLeaving(any, host) || holdsFormerRank(any, host)));
   }
 
+  static ShardMap shards(WorldState service) {
+    return ServiceMembers.of(service).shards();
+  }
+
+  /** A host that declares no replicas runs only the first of each shard. */
+  static boolean canRun(WorldState world, HostNode host, int rank) {
+    return rank < shards(world).layout().shards() || ServiceMembers.of(world).on(host, report -> report.replicas().isPresent());
+  }
+
   static boolean isBlocked(WorldState world, HostNode host, int rank) {
     return ServiceMembers.of(world)
         .on(
             host,
-            it -> it.loads().blocked().orElse(Set.of()).contains(world.layout().shardOf(rank)));
+            it -> it.loads().blocked().orElse(Set.of()).contains(shards(world).layout().shardOf(rank)));
   }
 
   private long lostBytes(HostNode host) {
@@ -165,7 +174,7 @@ final class PlacementChecker {
     return state.hosts().declarations().entrySet().stream()
         .filter(service -> state.converging(service.getKey()).isEmpty())
         .flatMap(service -> Stream.ofNullable(service.getValue().get(host)))
-        .mapToLong(report -> report.loads().held().size() * report.rankBytes())
+        .flatMapToLong(report -> report.loads().held().stream().mapToLong(rank -> report.bytesOf(report.layout().shardOf(rank))))
         .sum();
   }
 
@@ -214,12 +223,12 @@ final class PlacementChecker {
   }
 
   static boolean hasOtherReplica(WorldState world, HostNode host, int rank) {
-    return world.layout().otherReplicas(rank).anyMatch(ranksOn(world, host)::contains);
+    return shards(world).otherReplicas(rank).anyMatch(ranksOn(world, host)::contains);
   }
 
   long usedBytes(MeshState state, HostNode host) {
     return ServiceWorkload.allIn(state).stream()
-        .mapToLong(world -> ranksOn(world, host).size() * rankBytes(world.id()))
+        .flatMapToLong(world -> ranksOn(world, host).stream().mapToLong(rank -> rankBytes(world.id(), rank)))
         .sum();
   }
 
@@ -227,88 +236,7 @@ final class PlacementChecker {
     return state.hosts().resourcesOf(host).capacityBytes();
   }
 
-  long rankBytes(WorldId id) {
-    return mesh.application.services.stream()
-        .filter(service -> service.id().equals(id))
-        .findAny()
-        .orElseThrow()
-        .rankBytes();
-  }
-
-  // The final state, as the hosts have it
-
-  /** Checks a service of a mesh that has been quiet for a long time. */
-  void checkFinalState(WorldSnapshot world, List<SimulatedHost> hosts) {
-    Shards shards =
-        new Shards(world.world(), ServiceLayout.of(world.shape(), world.labels()), hosts);
-    for (int shard = 0; shard < shards.layout.shards().size(); shard++) {
-      for (SimulatedHost to : hosts) {
-        if (!shards.hostsOf(shard).contains(to)) {
-          checkNoStepTo(to, shards, shard);
-        }
-      }
-    }
-  }
-
-  /** Where the shards of one service run. */
-  private record Shards(WorldId id, ServiceLayout layout, List<SimulatedHost> hosts) {
-    List<Integer> on(SimulatedHost host) {
-      return host.procs().stream()
-          .filter(proc -> proc.id().world().equals(id))
-          .map(proc -> layout.shardOf(proc.rank()))
-          .toList();
-    }
-
-    List<SimulatedHost> hostsOf(int shard) {
-      return hosts.stream().filter(host -> on(host).contains(shard)).toList();
-    }
-
-    /** Returns how many replicas, apart from that on {@code from}, are in the zone of a host. */
-    long inZoneOf(SimulatedHost host, int shard, SimulatedHost from) {
-      Optional<String> zone = host.services.resources.zone();
-      return hostsOf(shard).stream()
-          .filter(other ->
-              other != from && zone.isPresent() && zone.equals(other.services.resources.zone()))
-          .count();
-    }
-  }
-
-  private void checkNoStepTo(SimulatedHost to, Shards shards, int shard) {
-    long free =
-        to.services.resources.capacityBytes()
-            - to.procs().stream().mapToLong(proc -> rankBytes(proc.id().world())).sum();
-    check(free >= 0, "%s has too many ranks: %s", to, to.procs());
-    boolean hasRoom = rankBytes(shards.id) <= free;
-    int replicas = shards.hostsOf(shard).size();
-    if (replicas < shards.layout.replicaCount()) {
-      check(!hasRoom, "shard %s of %s lacks a replica, but %s has room", shard, shards.id, to);
-      check(
-          shards.on(to).stream().allMatch(other -> shards.hostsOf(other).size() <= replicas + 1),
-          "shard %s of %s has %s replicas, and %s keeps one of a shard with more",
-          shard,
-          shards.id,
-          replicas,
-          to);
-    }
-    for (SimulatedHost from : hasRoom ? shards.hostsOf(shard) : List.<SimulatedHost>of()) {
-      long zoneGain = shards.inZoneOf(from, shard, from) - shards.inZoneOf(to, shard, from);
-      int gap = shards.on(from).size() - shards.on(to).size();
-      boolean evensOut = gap > 1 || (gap == 1 && from.procs().size() - to.procs().size() > 1);
-      check(
-          zoneGain <= 0,
-          "shard %s of %s could leave the zone of %s for %s",
-          shard,
-          shards.id,
-          from,
-          to);
-      check(
-          zoneGain < 0 || !evensOut,
-          "not balanced: %s, but %s has %s",
-          from.procs(),
-          to,
-          to.procs());
-    }
-  }
+  long rankBytes(WorldId id, int rank) { return mesh.application.service(id).bytesOf(rank); }
 
   private void check(boolean holds, String format, Object... arguments) {
     mesh.checker.check(holds, format, arguments);

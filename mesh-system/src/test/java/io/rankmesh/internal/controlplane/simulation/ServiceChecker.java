@@ -64,7 +64,9 @@ final class ServiceChecker {
     return mesh.clock.now() - nodesChangedAt <= Times.LIMITS.rebalanceDelay().toMillis();
   }
 
-  private void noteNodes(Plane plane) {
+  long nodesChangedAt() { return nodesChangedAt; }
+
+private void noteNodes(Plane plane) {
     List<Object> now =
         new ArrayList<>(List.of(plane, plane.hasTakenOver(), plane.state().hosts().all()));
     for (Map<HostNode, ServiceReport> reports : plane.state().hosts().declarations().values()) {

@@ -1,5 +1,10 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import java.util.ArrayList;
+import io.rankmesh.internal.protocol.Change;
+import io.rankmesh.internal.protocol.service.PerShard;
+import io.rankmesh.topology.RankSet;
+
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
@@ -14,10 +19,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One random history of services: nodes join, leave and are updated, while loads fail and faults
+ * One random history of services: nodes join, leave and are updated, and shards get other numbers of replicas, while loads fail and faults
  * occur. Even seeds have an embedded mesh, and odd ones a standalone mesh. In every third, the
  * nodes keep their shards on disks. {@link ProcessChecker}, {@link SwitchChecker}, {@link
- * DeletionChecker}, {@link PlacementChecker} and {@link ServiceChecker} check each step. At the
+ * DeletionChecker}, {@link PlacementChecker}, {@link ReplicaChecker} and {@link ServiceChecker} check each step. At the
  * end, all ranks that have a place must serve, on hosts that are ready. Some histories then go on
  * with {@link LastingFaults}.
  */
@@ -30,12 +35,9 @@ final class ServiceSimulation implements Seeds.History {
 
   private static final long SETTLING_MOST = 900_000;
 
-  private static final List<String> SHAPES =
-      List.of(
-          "part=1", "part=3", "part=7", "host=3,slot=2", "shard=3,replica=2", "replica=3,shard=2");
+  private static final List<String> SHAPES = List.of("part=1", "part=3", "part=7", "host=3,slot=2");
 
-  private static final List<String> REPLICATED_SHAPES =
-      List.of("shard=3,replica=2", "replica=3,shard=2", "shard=5,replica=2");
+ private static final List<String> REPLICATED_SHAPES = List.of("shard=2", "shard=3", "shard=5");
 
   private final Mesh mesh;
   private final VirtualClock clock;
@@ -62,12 +64,10 @@ final class ServiceSimulation implements Seeds.History {
         clock.any(List.of(List.of(3L), List.of(5L), List.of(2L, 4L, 12L), List.of(10L)));
     application.zones = clock.any(List.of(0, 2, 3));
     for (String name : List.of("a", "b", "c").subList(0, (int) clock.between(1, 3))) {
-      String shape = clock.any(hasDisks && clock.chance(0.7) ? REPLICATED_SHAPES : SHAPES);
-      ServiceLayout layout =
-          new ServiceLayout(Shape.parse(shape), Optional.of("replica").filter(shape::contains));
+      boolean hasReplicas = clock.chance(hasDisks ? 0.8 : 0.45);
+      ServiceLayout layout = ServiceLayout.of(Shape.parse(clock.any(hasReplicas ? REPLICATED_SHAPES : SHAPES)));
       application.services.add(
-          new Application.Service(
-              new WorldId(name), layout, clock.chance(0.7), hasSizes ? clock.between(1, 2) : 0));
+          new Application.Service(new WorldId(name), layout, clock.chance(0.7), hasSizes ? anySizes(layout) : PerShard.all(0), Optional.of(anyReplicas(layout)).filter(_ -> hasReplicas)));
     }
     application.healsAt = clock.between(60_000, 200_000);
     application.flakiness = clock.any(List.of(0.0, 0.05, 0.2));
@@ -89,6 +89,16 @@ final class ServiceSimulation implements Seeds.History {
     }
   }
 
+  private PerShard anySizes(ServiceLayout layout) {
+    return clock.chance(0.5)
+        ? PerShard.all(clock.between(1, 2))
+        : PerShard.of(layout.shards(), _ -> clock.any(List.of(1L, 1L, 2L, 2L, 3L, 5L)));
+  }
+
+  private PerShard anyReplicas(ServiceLayout layout) {
+    return clock.chance(0.7) ? PerShard.all(clock.between(2, 3)) : PerShard.of(layout.shards(), _ -> clock.between(1, 3));
+  }
+
   @Override
   public Mesh mesh() {
     return mesh;
@@ -105,7 +115,7 @@ final class ServiceSimulation implements Seeds.History {
     sometimes(8, operator::operate);
     sometimes(3, faults::happen);
     sometimes(3, this::interruptAMove);
-    sometimes(4, this::hangAMember);
+    sometimes(4, this::hangAMember); sometimes(4, this::resize);
     if (application.hasDisks) {
       sometimes(3, this::interruptACleanup);
     }
@@ -114,10 +124,11 @@ final class ServiceSimulation implements Seeds.History {
     clock.runUntil(Math.max(updatesEnd, faults.outageEnd()));
     settle();
     checkFinalState();
-    if (application.services.size() == 1 && clock.chance(0.5)) {
+    if (application.services.size() == 1 && areDeclarationsCurrent() && clock.chance(0.5)) {
       countLoadsOfAJoin();
     }
-    if (application.returnTimeout == LONG_WAIT) {
+    if (clock.chance(0.3)) { countLoadsOfAResize(); }
+if (application.returnTimeout == LONG_WAIT) {
       countLoadsOfARestart();
     }
     if (clock.chance(0.4)) {
@@ -141,10 +152,9 @@ final class ServiceSimulation implements Seeds.History {
   private void countLoadsOfARestart() {
     boolean canAllWait =
         application.services.stream()
-                .allMatch(it -> it.hasPreparation() && it.layout().replicas().isPresent())
+                .allMatch(it -> it.hasPreparation())
             && mesh.singleton.current().orElseThrow().snapshot().stream()
-                .allMatch(world -> world.status() instanceof WorldStatus.Live);
-    List<SimulatedHost> busy =
+                .allMatch(world -> world.status() instanceof WorldStatus.Live && world.service().orElseThrow().shards().stream().allMatch(shard -> shard.wantedReplicas() > 1)) && areDeclarationsCurrent() && !mesh.checker.replicas.mayRestrainBalance(); List<SimulatedHost> busy =
         hosts().stream()
             .filter(host ->
                 host.services.report().values().stream().noneMatch(it -> it.serving().isEmpty()))
@@ -184,6 +194,46 @@ final class ServiceSimulation implements Seeds.History {
     mesh.seen.add("loads counted");
   }
 
+  /** Returns whether a host that starts now would change no number of replicas. */
+  private boolean areDeclarationsCurrent() {
+    return application.services.stream()
+        .allMatch(service -> hosts().stream().allMatch(host -> host.services.report().get(service.id()).replicas().equals(service.replicas())));
+  }
+
+  /** Changes the replicas of one shard in the quiet mesh. Other shards load only for lack of room. */
+  private void countLoadsOfAResize() {
+    List<WorldSnapshot> worlds = mesh.singleton.current().orElseThrow().snapshot();
+    WorldSnapshot world = clock.any(worlds);
+    Application.Service service = application.service(world.world());
+    int shard = (int) clock.between(0, service.layout().shards() - 1);
+    int replicas = (int) clock.between(1, 4);
+    long largest = application.services.stream().mapToLong(it -> it.bytes().max()).max().orElseThrow();
+    boolean hasRoom = world.nodes().stream().allMatch(node -> node.freeBytes() >= largest);
+    List<Application.Load> others = new ArrayList<>();
+    application.onLoad = load -> {
+      if (!load.service().equals(service.id()) || load.shard() != shard) {
+        others.add(load);
+      }
+    };
+    operator.request(new Change.SetReplicas(world.ref(), RankSet.range(shard, shard + 1), Optional.of(replicas)));
+    settle();
+    checkFinalState();
+    if (hasRoom && world.replicas().isPresent()) {
+      check(others.isEmpty(), "%s replicas of shard %s have cost loads of others: %s", replicas, shard, others);
+      mesh.seen.add("loads of a resize counted");
+    }
+  }
+
+  /** Changes a number of replicas, sometimes just as a host or the control plane is lost. */
+  private void resize() {
+    operator.resize();
+    if (clock.chance(0.2)) {
+      lose("host of a resize", clock.any(hosts()).node);
+    } else if (clock.chance(0.1)) {
+      mesh.singleton.current().ifPresent(plane -> lose("control plane of a resize", plane.node));
+    }
+  }
+
   private void settle() {
     do {
       check(clock.now() < application.healsAt + SETTLING_MOST, "it does not settle");
@@ -218,6 +268,7 @@ final class ServiceSimulation implements Seeds.History {
   /** Restarts each host in place, or starts a successor before each one leaves for good. */
   private void update() {
     application.version++;
+    application.services.replaceAll(service -> clock.chance(service.replicas().isPresent() ? 0.4 : 0.1) ? service.withReplicas(Optional.of(anyReplicas(service.layout())).filter(_ -> clock.chance(0.8))) : service);
     boolean isInPlace = clock.chance(0.5);
     long at = 0;
     for (SimulatedHost host : hosts()) {
@@ -340,7 +391,7 @@ final class ServiceSimulation implements Seeds.History {
             host,
             world.world());
       }
-      mesh.checker.placement.checkFinalState(world, hosts());
+      mesh.checker.replicas.checkFinalState(world, hosts()); new BalanceChecker(mesh, world, hosts()).run();
     }
   }
 

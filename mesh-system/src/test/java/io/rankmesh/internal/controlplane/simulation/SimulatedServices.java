@@ -144,17 +144,17 @@ final class SimulatedServices {
     services.values().forEach(service -> service.ahead.forEach(service::tryToBegin));
   }
 
-  private long sumOverLoads(ToLongBiFunction<Service, Load> term) {
+  private long sumOverLoads(ToLongBiFunction<Service, Map.Entry<Integer, Load>> term) {
     return services.values().stream()
         .mapToLong(service ->
-            service.loads().mapToLong(load -> term.applyAsLong(service, load.getValue())).sum())
+            service.loads().mapToLong(load -> term.applyAsLong(service, load)).sum())
         .sum();
   }
 
   /** Returns the memory of the values that never close. */
   long lostBytes() {
     return services.values().stream()
-        .mapToLong(it -> it.unclosed.size() * it.spec.rankBytes())
+        .flatMapToLong(it -> it.unclosed.stream().mapToLong(it.spec::bytesOf))
         .sum();
   }
 
@@ -231,7 +231,7 @@ final class SimulatedServices {
   void fillDisk() {
     for (Service service : services.values()) {
       if (service.spec.hasPreparation()) {
-        IntStream.range(0, service.spec.layout().shards().size()).forEach(service.files::add);
+        IntStream.range(0, service.spec.layout().shards()).forEach(service.files::add);
         service.changed("disk filled");
       }
     }
@@ -256,7 +256,7 @@ final class SimulatedServices {
       boolean waits =
           services.values().stream()
               .anyMatch(service ->
-                  service.spec.hasPreparation() || service.spec.layout().replicas().isPresent());
+                  service.spec.hasPreparation() || service.spec.replicas().isPresent());
       enter(waits ? Phase.ABOUT_TO_LEAVE : Phase.LEAVING, "on request");
     }
   }
@@ -359,7 +359,7 @@ final class SimulatedServices {
     }
 
     private boolean awaitsCall(int shard) {
-      return undeleted.contains(shard) || spec.layout().ranksOf(shard).anyMatch(unclosed::contains);
+      return undeleted.contains(shard) || unclosed.stream().anyMatch(rank -> spec.areReplicas(rank, shard));
     }
 
     private Set<Integer> deletable() {
@@ -440,19 +440,17 @@ final class SimulatedServices {
         return;
       }
       long used =
-          sumOverLoads((service, other) -> other.hasBegun ? service.spec.rankBytes() : 0)
+          sumOverLoads((service, other) -> other.getValue().hasBegun ? service.spec.bytesOf(other.getKey()) : 0)
               + lostBytes();
       boolean hasTurn =
           !spec.hasPreparation()
               || ranksWhere(Load::takesPlace).isEmpty()
-              || sumOverLoads((service, other) -> other.takesPlace() ? 1 : 0)
+              || sumOverLoads((service, other) -> other.getValue().takesPlace() ? 1 : 0)
                   < CONCURRENT_PREPARATIONS + (members.containsKey(rank) ? 1 : 0);
       if (hasTurn
           && !awaitsCall(spec.layout().shardOf(rank))
-          && used + spec.rankBytes() <= resources.capacityBytes()
-          && spec.layout()
-              .otherReplicas(rank)
-              .noneMatch(ranksWhere(other -> other.hasBegun)::contains)) {
+          && used + spec.bytesOf(rank) <= resources.capacityBytes()
+          && ranksWhere(other -> other.hasBegun).stream().noneMatch(other -> spec.areReplicas(rank, other))) {
         load.state = State.LOADING;
         load.hasBegun = true;
         load.isPreparing = spec.hasPreparation();
@@ -553,7 +551,7 @@ final class SimulatedServices {
         failed.clear();
         retryAt = 0;
       }
-      spec.layout().ranksOf(spec.layout().shardOf(rank)).forEach(failed::remove);
+      failed.removeIf(other -> spec.areReplicas(rank, other));
       hasFinishedAny = true;
       load.state = State.LOADED;
       load.loadedAt = mesh.clock.now();
@@ -575,6 +573,7 @@ final class SimulatedServices {
     }
 
     private void open(int rank) {
+      mesh.checker.check(spec.replicas().isPresent() || rank < spec.layout().shards(), "%s gets a further replica, %s, without declaring any", host, rank);
       mesh.checker.services.opened(host, spec.id().proc(rank));
     }
 
@@ -614,11 +613,10 @@ final class SimulatedServices {
       held.addAll(unclosed);
       return new ServiceReport(
           spec.layout(),
-          mesh.application.services.indexOf(spec),
+          mesh.application.services.indexOf(mesh.application.service(spec.id())),
           Optional.of(Duration.ofMillis(LEAVE_TIMEOUT)).filter(any -> spec.hasPreparation()),
-          spec.rankBytes(),
-          Duration.ofMillis(
-              spec.layout().replicas().isPresent() ? mesh.application.returnTimeout : 0),
+          spec.bytes().max(), Optional.of(spec.bytes()).filter(bytes -> bytes.values().size() > 1), spec.replicas(), Duration.ofMillis(
+              spec.replicas().isPresent() ? mesh.application.returnTimeout : 0),
           new TreeSet<>(files),
           Optional.of(new ServiceReport.Deletable(deletable(), followedAtNanos)),
           followed,

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.internal.protocol.service.ShardMap;
+
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.internal.controlplane.core.service.LastPlan;
 import io.rankmesh.internal.controlplane.core.service.ServiceMembers;
@@ -93,7 +95,7 @@ final class SwitchChecker {
    */
   void accepted(Plane plane, Change change) {
     mesh.clock.say("%s accepts %s", plane, change);
-    mesh.seen.add(change.getClass().getSimpleName() + " accepted");
+    mesh.seen.add(change.getClass().getSimpleName() + " accepted"); mesh.checker.replicas.accepted(change);
     if (change instanceof Change.Restart restart) {
       plane.state().world(restart.world()).stream()
           .flatMap(world -> world.ranks().from(0))
@@ -115,8 +117,7 @@ final class SwitchChecker {
           && stopped.add(proc)
           && couldKeepServing(plane, proc)) {
         WorldState world = plane.state().world(proc.id().world()).orElseThrow();
-        if (!restarted.contains(proc.start)
-            && !isSuspension(world, proc)
+        if (!restarted.contains(proc.start) && !isRetirement(world, proc) && !isSuspension(world, proc)
             && !isEviction(plane, world, proc)) {
           checkTarget(plane, world, proc);
         }
@@ -125,6 +126,20 @@ final class SwitchChecker {
         }
       }
     }
+  }
+
+  /** A replica stops for good if its shard has too many, but only while another one serves. */
+  private boolean isRetirement(WorldState world, SimulatedProc proc) {
+    ShardMap shards = PlacementChecker.shards(world);
+    boolean isRetirement =
+        !world.goal().isMoving(proc.rank())
+            && shards.isOptional(proc.rank())
+            && shards.otherReplicas(proc.rank()).count() >= shards.wanted(shards.layout().shardOf(proc.rank()));
+    if (isRetirement) {
+      mesh.seen.add("replica given up");
+      check(hasServingReplica(world, proc), "%s is given up, although no other replica serves", proc);
+    }
+    return isRetirement;
   }
 
   /** A replica may stop without a new host if it is going to wait for its node. */
@@ -147,7 +162,7 @@ final class SwitchChecker {
   private boolean isEviction(Plane plane, WorldState world, SimulatedProc proc) {
     boolean isEviction =
         !world.goal().isMoving(proc.rank())
-            && world.layout().replicaCount() > 1
+            && PlacementChecker.shards(world).otherReplicas(proc.rank()).findAny().isPresent()
             && ServiceWorkload.allIn(plane.state()).stream()
                 .anyMatch(any -> mayWaitForRoom(any, proc));
     if (isEviction) {
@@ -188,9 +203,7 @@ final class SwitchChecker {
   }
 
   private void checkReplicas(WorldState world, SimulatedProc proc) {
-    if (world
-        .layout()
-        .otherReplicas(proc.rank())
+    if (PlacementChecker.shards(world).otherReplicas(proc.rank())
         .anyMatch(other -> world.ranks().get(other).filter(ProcSlot::hasProcess).isPresent())) {
       check(
           hasServingReplica(world, proc),
@@ -201,9 +214,7 @@ final class SwitchChecker {
   }
 
   private boolean hasServingReplica(WorldState world, SimulatedProc proc) {
-    return world
-        .layout()
-        .otherReplicas(proc.rank())
+    return PlacementChecker.shards(world).otherReplicas(proc.rank())
         .boxed()
         .flatMap(proc.world::procs)
         .anyMatch(other -> isRecent(servedAt.get(other)) && !stopped.contains(other));

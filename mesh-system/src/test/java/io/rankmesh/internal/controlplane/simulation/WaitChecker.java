@@ -65,11 +65,11 @@ final class WaitChecker {
     ServiceMembers members = ServiceMembers.of(world);
     List<HostNode> usable =
         members.hosts().filter(it -> state.hosts().isUsable(it, world)).toList();
-    long bytes = placement.rankBytes(world.id());
+    long bytes = placement.rankBytes(world.id(), rank);
     boolean hasNoHost =
         usable.stream().noneMatch(it -> placement.couldTake(state, world, it, rank));
     return switch (reason) {
-      case NO_HOST -> usable.isEmpty();
+      case NO_HOST -> usable.stream().noneMatch(it -> PlacementChecker.canRun(world, it, rank));
       case TOO_LARGE -> hasNoHost && members.hosts().anyMatch(it -> bytes > capacity(it));
       case NO_ROOM -> hasNoHost && bytes > 0;
       case FREEING_ROOM -> usable.stream().anyMatch(this::isFreeingRoom);
@@ -98,7 +98,7 @@ final class WaitChecker {
               .filter(it -> node.equals(Optional.of(it.node())))
               .anyMatch(it -> isUntested(world, it));
       case OTHER_SWITCHES -> countSwitches() >= 2;
-      case LAST_REPLICA -> world.layout().otherReplicas(rank).noneMatch(it -> isSteady(world, it));
+      case LAST_REPLICA -> PlacementChecker.shards(world).otherReplicas(rank).noneMatch(it -> isSteady(world, it));
       case UNCONFIRMED, RELEASE_ON_TRIAL, LOADING, UNRECOGNIZED -> false;
     };
   }
@@ -111,7 +111,7 @@ final class WaitChecker {
             .filter(it -> state.hosts().versionOf(it).equals(state.hosts().versionOf(host)))
             .toList();
     return switch (reason) {
-      case TOO_LARGE -> placement.rankBytes(world.id()) > capacity(host);
+      case TOO_LARGE -> mesh.application.service(world.id()).bytes().min() > capacity(host);
       case FAILED_START -> peers.stream().anyMatch(it -> hasFailedStarts(world, it));
       case NODE_JOINED -> mesh.checker.services.haveNodesChangedLately();
       case NODE_LEAVING -> isAnyLeaving();

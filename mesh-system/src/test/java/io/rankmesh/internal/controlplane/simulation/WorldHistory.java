@@ -58,8 +58,7 @@ final class WorldHistory {
   }
 
   Shape shape() {
-    return spec.shape();
-  }
+    return kept.map(record -> record.request().shape()).orElse(spec.shape()); }
 
   int size() {
     return shape().size();
