@@ -10,6 +10,7 @@ import static io.rankmesh.internal.controlplane.core.service.rules.Purpose.RESCU
 import static io.rankmesh.internal.controlplane.core.service.rules.Purpose.SPREAD;
 import static io.rankmesh.internal.controlplane.core.service.rules.Purpose.START;
 import static io.rankmesh.internal.controlplane.core.service.rules.Purpose.SWAP;
+import static io.rankmesh.internal.controlplane.core.service.rules.Purpose.TRIAL;
 import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.internal.controlplane.core.service.model.Host;
@@ -56,7 +57,7 @@ public final class Rules {
           always(new CandidateRule()),
           always(new PhaseRule()),
           always(new TrustRule()),
-          only(new PriorityRule(), PREEMPT),
+          only(new PriorityRule(), PREEMPT), only(new RetirementRule(), MAKE_ROOM, PREEMPT, TRIAL, SPREAD, BALANCE, PROBE),
           only(new RescueRule(), RESCUE, CONTINUE),
           only(new SlowLoadRule(), OVERTAKE),
           only(new BrokenShardRule(), MAKE_ROOM, PREEMPT, SPREAD, BALANCE, PROBE),
