@@ -40,10 +40,12 @@ class LateReportTest {
   /** A host with a preparation and without ranks is ready as soon as no node joins or leaves. */
   private static final ServiceReport IDLE =
       new ServiceReport(
-          new ServiceLayout(Shape.of(1), Optional.empty()),
+          ServiceLayout.of(Shape.of(1)),
           /* position= */ 0,
           /* leaveTimeout= */ Optional.of(Duration.ofMinutes(1)),
           /* rankBytes= */ 0,
+          /* shardBytes= */ Optional.empty(),
+          /* replicas= */ Optional.empty(),
           /* returnTimeout= */ Duration.ZERO,
           /* localShards= */ Set.of(),
           /* deletable= */ Optional.empty(),

@@ -21,16 +21,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A shard that fails everywhere for good stays one fault. */
 class BrokenShardTest {
   private static final int BROKEN = 0;
+  private static final int SHARDS = 6;
 
   private final Scene scene = new Scene();
   private final ServiceHosts hosts = new ServiceHosts(scene);
   private Map<WorldId, Shape> index = Map.of();
 
   private void declare(int replicas) {
-    index = Map.of(TRAIN, Shape.parse("shard=6,replica=" + replicas));
-    hosts.hasReplicas = node -> true;
+    index = Map.of(TRAIN, Shape.parse("replica=%s,shard=%s".formatted(replicas, SHARDS)));
     hosts.hasPreparation = true;
-    hosts.failsToLoad = (node, rank) -> rank / replicas == BROKEN;
+    hosts.failsToLoad = (node, rank) -> rank % SHARDS == BROKEN;
   }
 
   private void start(String nodes) {
@@ -97,7 +97,7 @@ class BrokenShardTest {
   @DisplayName("SA-34: if each node lacks another replica, the service still gets a ready node")
   void eachNodeFailsAnotherReplica() {
     declare(/* replicas= */ 3);
-    hosts.failsToLoad = (node, rank) -> rank / 3 == node.charAt(0) - 'a';
+    hosts.failsToLoad = (node, rank) -> rank % SHARDS == node.charAt(0) - 'a';
     start("abc");
 
     assertThat(List.of("a", "b", "c")).anyMatch(node -> hosts.isReady(node, TRAIN));

@@ -32,10 +32,9 @@ import org.junit.jupiter.api.Test;
 class CapacityTest {
   private final Scene scene = new Scene();
   private final ServiceHosts hosts = new ServiceHosts(scene);
-  private Map<WorldId, Shape> services = Map.of(TRAIN, Shape.parse("shard=6,replica=2"));
+  private Map<WorldId, Shape> services = Map.of(TRAIN, Shape.parse("replica=2,shard=6"));
 
   CapacityTest() {
-    hosts.hasReplicas = node -> true;
     hosts.hasPreparation = true;
     hosts.rankBytes = (node, service) -> 10;
     hosts.capacityBytes = node -> 30;
@@ -132,7 +131,7 @@ class CapacityTest {
   @Test
   @DisplayName("SA-38: a replica gives up its place only while another one of its shard serves")
   void aPreemptionWaitsForTheOtherReplica() {
-    services = Map.of(TRAIN, Shape.parse("shard=1,replica=2"));
+    services = Map.of(TRAIN, Shape.parse("replica=2,shard=1"));
     hosts.capacityBytes = node -> 10;
     nodesJoin("a", "b");
     hosts.isSilent = "b"::equals;
@@ -248,11 +247,11 @@ class CapacityTest {
         new TreeMap<>(
             Map.of(
                 TRAIN,
-                Shape.parse("shard=5,replica=1"),
+                Shape.parse("replica=1,shard=5"),
                 EVAL,
-                Shape.parse("shard=8,replica=1"),
+                Shape.parse("replica=1,shard=8"),
                 new WorldId("words"),
-                Shape.parse("shard=2,replica=2")));
+                Shape.parse("replica=2,shard=2")));
     hosts.rankBytes = (node, service) -> sizes.get(service);
     hosts.capacityBytes = node -> 8;
     hosts.zone = node -> Optional.of("zone" + node.charAt(0) % 3);

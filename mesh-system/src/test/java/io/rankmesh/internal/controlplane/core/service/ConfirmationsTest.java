@@ -91,8 +91,7 @@ class ConfirmationsTest {
   @Test
   @DisplayName("SA-35: a replica does not stop while the host of the other one is silent")
   void aRestartWaitsForTheHostOfTheOtherReplica() {
-    services = Map.of(TRAIN, Shape.parse("shard=1,replica=2"));
-    hosts.hasReplicas = node -> true;
+    services = Map.of(TRAIN, Shape.parse("replica=2,shard=1"));
     hosts.nodesJoin(services, VERSION_1, "a", "b");
     hosts.memberStarts = 0;
 

@@ -123,8 +123,7 @@ class DelayedMovesTest {
 
   @Test
   void theLastReplicaWaitsForAnother() {
-    services = Map.of(TRAIN, Shape.parse("shard=1,replica=2"));
-    hosts.hasReplicas = node -> true;
+    services = Map.of(TRAIN, Shape.parse("replica=2,shard=1"));
     hosts.isStillLoading = (node, rank) -> rank == 1;
     nodesJoin("a", "b");
     scene.requestRestart(TRAIN_0);

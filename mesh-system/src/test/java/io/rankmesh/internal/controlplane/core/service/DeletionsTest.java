@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Hosts a and b each run a replica of both shards, and the host "spare" only has their files. */
 class DeletionsTest {
   private static final Map<WorldId, Shape> SERVICES =
-      Map.of(TRAIN, Shape.parse("shard=2,replica=2"));
+      Map.of(TRAIN, Shape.parse("replica=2,shard=2"));
 
   private final Scene scene = new Scene();
   private final ServiceHosts hosts = new ServiceHosts(scene);
@@ -30,7 +30,6 @@ class DeletionsTest {
 
   @BeforeEach
   void start() {
-    hosts.hasReplicas = node -> true;
     hosts.rankBytes = (node, service) -> 1;
     hosts.capacityBytes = node -> node.equals("spare") ? 0 : 2;
     hosts.nodesJoin(SERVICES, VERSION_1, "a", "b", "spare");

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LoadCountsTest {
   private static final List<String> OLD_NODES = List.of("a", "b", "c", "d", "e", "f");
   private static final List<String> NEW_NODES = List.of("m", "n", "o", "p", "q", "r");
-  private static final Shape SHAPE = Shape.parse("shard=6,replica=2");
+  private static final Shape SHAPE = Shape.parse("replica=2,shard=6");
   private static final Map<WorldId, Shape> INDEX = Map.of(TRAIN, SHAPE);
 
   private final Scene scene = new Scene();
@@ -39,7 +39,6 @@ class LoadCountsTest {
   private boolean doNodesStartSlowly;
 
   LoadCountsTest() {
-    hosts.hasReplicas = node -> true;
     hosts.hasPreparation = true;
     hosts.zone = node -> Optional.of("zone" + (node.charAt(0) - 'a') % 3);
     hosts.rankBytes = (node, service) -> 2;
@@ -125,7 +124,7 @@ class LoadCountsTest {
     hosts.capacityBytes = node -> 12;
     startOldNodes();
 
-    rollingUpdate(Map.of(TRAIN, SHAPE, EVAL, Shape.parse("shard=12,replica=2")), seed);
+    rollingUpdate(Map.of(TRAIN, SHAPE, EVAL, Shape.parse("replica=2,shard=12")), seed);
 
     assertEvenAfterFewLoads(NEW_NODES, 12 + 24);
   }
@@ -136,7 +135,7 @@ class LoadCountsTest {
     hosts.capacityBytes = node -> 15;
     startOldNodes();
 
-    rollingUpdate(Map.of(TRAIN, SHAPE, EVAL, Shape.parse("shard=6,replica=3")), seed);
+    rollingUpdate(Map.of(TRAIN, SHAPE, EVAL, Shape.parse("replica=3,shard=6")), seed);
 
     assertEvenAfterFewLoads(NEW_NODES, 12 + 18);
   }
@@ -180,7 +179,7 @@ class LoadCountsTest {
       "SA-42: the guide's change of shards builds at most a quarter more than the new service")
   void aChangeOfShardsInPlace() {
     List<String> disks = OLD_NODES.subList(0, 3);
-    Shape old = Shape.parse("shard=3,replica=2");
+    Shape old = Shape.parse("replica=2,shard=3");
     hosts.capacityBytes = node -> 20;
     startWithDisks(disks, Map.of(TRAIN, old));
 
@@ -196,9 +195,9 @@ class LoadCountsTest {
   @DisplayName("SA-42: while an update removes a service, the one that stays builds nothing")
   void aRemovalInPlace(int capacity) {
     List<String> disks = OLD_NODES.subList(0, 4);
-    Shape staying = Shape.parse("shard=4,replica=3");
+    Shape staying = Shape.parse("replica=3,shard=4");
     hosts.capacityBytes = node -> capacity;
-    startWithDisks(disks, Map.of(TRAIN, Shape.parse("shard=4,replica=2"), EVAL, staying));
+    startWithDisks(disks, Map.of(TRAIN, Shape.parse("replica=2,shard=4"), EVAL, staying));
 
     updateInPlace(disks, /* version= */ 2, Map.of(EVAL, staying));
 

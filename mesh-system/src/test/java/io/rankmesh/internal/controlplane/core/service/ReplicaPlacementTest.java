@@ -38,11 +38,7 @@ class ReplicaPlacementTest {
 
   private final Scene scene = new Scene();
   private final ServiceHosts hosts = new ServiceHosts(scene);
-  private Shape shape = Shape.parse("shard=3,replica=2");
-
-  ReplicaPlacementTest() {
-    hosts.hasReplicas = node -> true;
-  }
+  private Shape shape = Shape.parse("replica=2,shard=3");
 
   private void nodesJoin(String version, String... nodes) {
     hosts.nodesJoin(Map.of(TRAIN, shape), version, nodes);
@@ -89,13 +85,12 @@ class ReplicaPlacementTest {
   @CsvSource(
       delimiter = ' ',
       value = {
-        "shard=3,replica=2 ab",
-        "shard=3,replica=2 abc",
-        "shard=3,replica=2 abcdef",
+        "replica=2,shard=3 ab",
         "replica=2,shard=3 abc",
-        "x=2,replica=3,y=2 ab",
-        "x=2,replica=3,y=2 abcde",
-        "replica=3 abc"
+        "replica=2,shard=3 abcdef",
+        "replica=3,x=2,y=2 ab",
+        "replica=3,x=2,y=2 abcde",
+        "replica=3,shard=1 abc"
       })
   @DisplayName("SA-35: the replicas of a shard start on different hosts, and ranks use all hosts")
   void startApart(String dimensions, String nodes) {
@@ -108,7 +103,7 @@ class ReplicaPlacementTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"shard=3,replica=2", "replica=2,shard=4", "shard=2,replica=3"})
+  @ValueSource(strings = {"replica=2,shard=3", "replica=2,shard=4", "replica=3,shard=2"})
   @DisplayName("SA-35: replicas stay apart while hosts join and crash")
   void stayApart(String dimensions) {
     shape = Shape.parse(dimensions);
@@ -155,7 +150,7 @@ class ReplicaPlacementTest {
     loadsFinishExceptOn("x");
     nodesJoin(VERSION_2, "x");
     assertThat(hosts.asksToShutDown("a")).isFalse();
-    assertThat(hosts.hostOfEachRank()).isEqualTo("axaxax");
+    assertThat(hosts.hostOfEachRank()).isEqualTo("aaaxxx");
 
     allLoadsFinish();
     hosts.nodeShutsDown("a");
@@ -168,12 +163,12 @@ class ReplicaPlacementTest {
     nodesJoin(VERSION_1, "a", "b");
     hosts.memberStarts = 0;
     ChangeReply restart = scene.requestRestart(scene.allProcsOf(TRAIN));
-    hosts.isStillLoading = (node, rank) -> rank % 2 == 0 && hosts.memberStarts > 0;
+    hosts.isStillLoading = (node, rank) -> rank < 3 && hosts.memberStarts > 0;
     hosts.runUntilIdle();
     hosts.haveMembersJustStarted = true;
     allLoadsFinish();
     assertThat(hosts.memberStarts).isEqualTo(3);
-    assertThat(scene.remainingStepsOf(restart).toString()).contains("train[1]", "another replica");
+    assertThat(scene.remainingStepsOf(restart).toString()).contains("train[3]", "another replica");
 
     hosts.haveMembersJustStarted = false;
     hosts.runUntilIdle();
@@ -185,7 +180,7 @@ class ReplicaPlacementTest {
   @DisplayName(
       "SA-35: a replica that hangs is shown as failing, and does not stand in for the other")
   void aHungReplicaDoesNotCount() {
-    shape = Shape.parse("replica=2");
+    shape = Shape.parse("replica=2,shard=1");
     nodesJoin(VERSION_1, "a", "b", "c");
     hosts.memberHangs = (node, rank) -> node.equals("b");
     hosts.runUntilIdle();
@@ -208,7 +203,7 @@ class ReplicaPlacementTest {
 
   @Test
   void aHungReplicaIsShownAsFailingWhileARestartStopsIt() {
-    shape = Shape.parse("replica=2");
+    shape = Shape.parse("replica=2,shard=1");
     nodesJoin(VERSION_1, "a", "b");
     hosts.memberHangs = (node, rank) -> rank == 0;
     hosts.membersThatIgnoreStops = Set.of(TRAIN_0);
@@ -222,7 +217,7 @@ class ReplicaPlacementTest {
 
   @Test
   void replicasThatAllHangAreRestartedOneAfterTheOther() {
-    shape = Shape.parse("replica=2");
+    shape = Shape.parse("replica=2,shard=1");
     nodesJoin(VERSION_1, "a", "b");
     hosts.memberHangs = (node, rank) -> true;
     hosts.runUntilIdle();
@@ -261,7 +256,7 @@ class ReplicaPlacementTest {
 
   @Test
   void aReplicaOnAnUnreachableHostDoesNotCount() {
-    shape = Shape.parse("replica=2");
+    shape = Shape.parse("replica=2,shard=1");
     nodesJoin(VERSION_1, "a", "b", "c");
     scene.nodeBecomesUnreachable("b");
 
@@ -277,7 +272,7 @@ class ReplicaPlacementTest {
   @Test
   @DisplayName("SA-35: while no member can start, a restart of all ranks spares the last replica")
   void aRestartWaitsForAFailingReplica() {
-    shape = Shape.parse("replica=2");
+    shape = Shape.parse("replica=2,shard=1");
     nodesJoin(VERSION_1, "a", "b");
     hosts.failsToLoad = (node, rank) -> rank == 0;
     hosts.runUntilIdle();
@@ -294,7 +289,7 @@ class ReplicaPlacementTest {
 
   @Test
   void aReleaseThatMendsAFailingReplicaBecomesReady() {
-    shape = Shape.parse("replica=2");
+    shape = Shape.parse("replica=2,shard=1");
     hosts.hasPreparation = true;
     hosts.failsToLoad = (node, rank) -> node.equals("b");
     nodesJoin(VERSION_1, "a", "b");
@@ -306,12 +301,11 @@ class ReplicaPlacementTest {
   }
 
   @Test
-  @DisplayName("SA-29: a host that declares no replicas gets no ranks of a service that has them")
-  void theDimensionOfTheReplicasMustMatch() {
+  @DisplayName("SA-29: a host that declares the replicas as further shards gets no ranks")
+  void theShardsMustMatch() {
     nodesJoin(VERSION_1, "a");
 
-    hosts.hasReplicas = "a"::equals;
-    nodesJoin(VERSION_1, "b");
+    hosts.nodesJoin(Map.of(TRAIN, Shape.parse("copy=2,shard=3")), VERSION_1, "b");
 
     assertThat(hosts.hostOfEachRank()).isEqualTo("aaa");
     assertThat(hosts.isReady("b", TRAIN)).isFalse();
@@ -331,9 +325,7 @@ class ReplicaPlacementTest {
     assertThat(scene.subscribersCopy().summary().problems().others())
         .containsExactly(
             new WorldCause.Unplaced(
-                RankSet.of(List.of(1, 3, 5)),
-                WaitReason.REPLICA_ON_HOST,
-                /* isTemporary= */ false));
+                RankSet.range(3, 6), WaitReason.REPLICA_ON_HOST, /* isTemporary= */ false));
   }
 
   @Test
@@ -346,13 +338,13 @@ class ReplicaPlacementTest {
 
     assertThat(scene.progressOf(restart)).isInstanceOf(Progress.Reached.class);
     assertThat(hosts.memberStarts).isEqualTo(3);
-    assertThat(scene.requestRestart(TRAIN_1)).isInstanceOf(ChangeReply.Refused.class);
+    assertThat(scene.requestRestart(TRAIN.proc(3))).isInstanceOf(ChangeReply.Refused.class);
   }
 
   @Test
   @DisplayName("SA-35: if a node leaves and all others have its shards, nothing is loaded")
   void noNodeTakesASecondCopy() {
-    shape = Shape.parse("shard=2,replica=3");
+    shape = Shape.parse("replica=3,shard=2");
     hosts.hasPreparation = true;
     nodesJoin(VERSION_1, "a", "b", "c");
     hosts.loadsBegun = 0;
@@ -400,8 +392,8 @@ class ReplicaPlacementTest {
 
     assertThat(layouts)
         .hasSizeGreaterThan(1)
-        .as("no host has both replicas of a shard, which are neighbouring ranks")
-        .noneMatch(it -> it.length() == 6 && it.matches("(..)*(.)\\2(..)*"));
+        .as("no host has both replicas of a shard, which are three ranks apart")
+        .noneMatch(it -> it.length() == 6 && it.matches(".*(.)..\\1.*"));
     assertEvenlySpreadOverHosts("abcde");
   }
 
@@ -409,7 +401,7 @@ class ReplicaPlacementTest {
   @ValueSource(strings = {"1122", "1212", "1221", "112233", "123123", "121323", "11123"})
   @DisplayName("SA-39: the replicas of a shard start in different zones, in any order of the nodes")
   void startInDifferentZones(String zones) {
-    shape = Shape.parse("shard=12,replica=2");
+    shape = Shape.parse("replica=2,shard=12");
     hosts.zone = node -> Optional.of("zone" + zones.charAt(node.charAt(0) - 'a'));
     String nodes = "abcdef".substring(0, zones.length());
 

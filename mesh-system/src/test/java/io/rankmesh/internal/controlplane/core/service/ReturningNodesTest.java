@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class ReturningNodesTest {
   private static final List<String> NODES = List.of("a", "b", "c", "d", "e", "f");
-  private static final Map<WorldId, Shape> INDEX = Map.of(TRAIN, Shape.parse("shard=6,replica=2"));
+  private static final Map<WorldId, Shape> INDEX = Map.of(TRAIN, Shape.parse("replica=2,shard=6"));
   private static final Duration RETURN_TIMEOUT = Duration.ofMinutes(5);
 
   private final Scene scene = new Scene();
@@ -53,7 +53,6 @@ class ReturningNodesTest {
 
   private static ServiceHosts emptyHosts(Scene scene) {
     ServiceHosts hosts = new ServiceHosts(scene);
-    hosts.hasReplicas = node -> true;
     hosts.hasPreparation = true;
     hosts.hasDisks = true;
     hosts.returnTimeout = RETURN_TIMEOUT;
@@ -76,7 +75,7 @@ class ReturningNodesTest {
   }
 
   private static int shardOf(int rank) {
-    return rank / 2;
+    return rank % 6;
   }
 
   /** Returns the new address of a node that comes back with its disk. */
@@ -91,7 +90,7 @@ class ReturningNodesTest {
 
   /** Returns a node that has the other replica of one of this node's shards. */
   private String nodeWithOtherReplicaOf(String node) {
-    return String.valueOf(firstHostOfEachRank.charAt(firstHostOfEachRank.indexOf(node) ^ 1));
+    return String.valueOf(firstHostOfEachRank.charAt((firstHostOfEachRank.indexOf(node) + 6) % 12));
   }
 
   private ServiceStatus status() {
@@ -209,7 +208,7 @@ class ReturningNodesTest {
   void twoCrashedNodesWithACommonShardReturnBeforeTheirCrashesAreCertain() {
     Scene other = new Scene();
     ServiceHosts four = emptyHosts(other);
-    Map<WorldId, Shape> index = Map.of(TRAIN, Shape.parse("shard=5,replica=2"));
+    Map<WorldId, Shape> index = Map.of(TRAIN, Shape.parse("replica=2,shard=5"));
     four.nodesJoin(index, VERSION_1, "a", "b", "c", "d");
     four.coldLoads = 0;
     List.of("b", "c").forEach(other::nodeBecomesUnreachable);
@@ -251,7 +250,7 @@ class ReturningNodesTest {
   @CsvSource({"a, d", "d, a", "b, c", "c, b", "a, b", "b, a"})
   void ofTwoAbsentNodesWithCommonShardsNeitherLoadsFromScratch(String first, String second) {
     ServiceHosts four = emptyHosts(new Scene());
-    Map<WorldId, Shape> index = Map.of(TRAIN, Shape.parse("shard=2,replica=3"));
+    Map<WorldId, Shape> index = Map.of(TRAIN, Shape.parse("replica=3,shard=2"));
     four.nodesJoin(index, VERSION_1, "a", "b", "c", "d");
     four.coldLoads = 0;
     four.nodeShutsDown(first);
@@ -268,7 +267,7 @@ class ReturningNodesTest {
   void aReplicaThatHasLoadedElsewhereIsNoLongerPartOfItsAbsence() {
     Scene other = new Scene();
     ServiceHosts three = emptyHosts(other);
-    three.nodesJoin(Map.of(TRAIN, Shape.parse("shard=3,replica=2")), "1", "a", "b", "c");
+    three.nodesJoin(Map.of(TRAIN, Shape.parse("replica=2,shard=3")), "1", "a", "b", "c");
     three.nodeShutsDown("a");
 
     other.nodeBecomesUnreachable("b");

@@ -14,6 +14,7 @@ import io.rankmesh.internal.controlplane.core.Scene;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.HostResources;
+import io.rankmesh.internal.protocol.service.PerShard;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.internal.protocol.service.ServiceReport;
 import io.rankmesh.internal.protocol.service.ServiceReport.FailedStarts;
@@ -37,13 +38,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -69,7 +70,8 @@ public final class ServiceHosts {
   final Map<Effect.Deadline, Duration> returnDeadlines = new HashMap<>();
   private boolean isPostponed;
 
-  Predicate<String> hasReplicas = node -> false;
+  /** Lets a test declare what a shape can't say. See {@link Declaration#of}. */
+  BiFunction<String, Shape, Declaration> declaration = (node, shape) -> Declaration.of(shape);
 
   /** Selects the hosts that get no plans, as after a crash that is not detected yet. */
   Predicate<String> isSilent = node -> false;
@@ -88,6 +90,9 @@ public final class ServiceHosts {
   Function<String, Optional<String>> zone = node -> Optional.empty();
   ToLongFunction<String> capacityBytes = node -> 0;
   ToLongBiFunction<String, WorldId> rankBytes = (node, service) -> 0;
+
+  /** The services whose shards have their own sizes, instead of {@link #rankBytes}. */
+  final Map<WorldId, PerShard> shardBytes = new HashMap<>();
 
   /** Selects the slow loads that have not even begun. */
   BiPredicate<String, Integer> isLoadQueued = (node, rank) -> false;
@@ -178,7 +183,11 @@ public final class ServiceHosts {
         Stream.concat(report.serving().stream(), report.prepared().stream())
             .forEach(rank -> shardsOnDisk(node, id).add(report.layout().shardOf(rank)));
       }
-      used += report.loads().held().size() * report.rankBytes();
+      used +=
+          report.loads().held().stream()
+              .map(report.layout()::shardOf)
+              .mapToLong(report::bytesOf)
+              .sum();
     }
     assertThat(used)
         .as("the memory of %s", node)
@@ -377,12 +386,9 @@ public final class ServiceHosts {
   }
 
   private ServiceReport report(String node, WorldId id) {
-    Shape shape = declared.get(node).get(id);
-    ServiceLayout layout =
-        new ServiceLayout(
-            shape,
-            Optional.of("replica")
-                .filter(any -> hasReplicas.test(node) && shape.toString().contains("replica")));
+    Declaration own = declaration.apply(node, declared.get(node).get(id));
+    ServiceLayout layout = own.layout();
+    Optional<PerShard> sizes = Optional.ofNullable(shardBytes.get(id));
     Set<ProcId> failures = failed.computeIfAbsent(node, first -> new HashSet<>());
     Set<Integer> prepared = new HashSet<>();
     Set<Integer> serving = new HashSet<>();
@@ -392,7 +398,7 @@ public final class ServiceHosts {
     Set<Integer> held = new HashSet<>();
     Set<Integer> queued = new HashSet<>();
     Set<Integer> overdue = new HashSet<>();
-    for (int rank = 0; rank < shape.size(); rank++) {
+    for (int rank : ranksKnownTo(node, id)) {
       ProcId proc = id.proc(rank);
       boolean isHere = node.equals(running.get(proc));
       boolean isWanted = isHere || ranksPreparingOn(node, id).contains(rank);
@@ -418,15 +424,17 @@ public final class ServiceHosts {
         if (memberHangs.test(node, rank)) {
           hung.put(rank, "handling Query");
         }
-        layout.ranksOf(layout.shardOf(rank)).mapToObj(id::proc).forEach(failures::remove);
+        failures.removeIf(other ->
+            other.world().equals(id)
+                && layout.shardOf(other.rank().value()) == layout.shardOf(rank));
       } else if (hasLoaded) {
         prepared.add(rank);
       }
     }
     Set<Integer> ranks =
-        IntStream.range(0, shape.size())
-            .boxed()
-            .filter(rank -> failures.contains(id.proc(rank)))
+        failures.stream()
+            .filter(proc -> proc.world().equals(id))
+            .map(proc -> proc.rank().value())
             .collect(Collectors.toSet());
     if (!serving.isEmpty() || !prepared.isEmpty()) {
       provenHosts.add(List.of(node, id));
@@ -435,7 +443,9 @@ public final class ServiceHosts {
         layout,
         List.copyOf(declared.get(node).keySet()).indexOf(id),
         Optional.of(Duration.ofMinutes(1)).filter(any -> hasPreparation),
-        rankBytes.applyAsLong(node, id),
+        sizes.map(PerShard::max).orElse(rankBytes.applyAsLong(node, id)),
+        sizes,
+        own.replicas(),
         returnTimeout,
         Set.copyOf(shardsOnDisk(node, id)),
         Optional.of(
@@ -457,6 +467,15 @@ public final class ServiceHosts {
             : new FailedStarts(
                 ranks, "disk full", !hasPreparation || areFailuresOfMembers, isBackingOff),
         handlers);
+  }
+
+  private Set<Integer> ranksKnownTo(String node, WorldId service) {
+    Set<Integer> ranks = new TreeSet<>();
+    ranksPreparingOn(node, service).stream().forEach(ranks::add);
+    Stream.concat(running.entrySet().stream(), blocked.entrySet().stream())
+        .filter(proc -> proc.getValue().equals(node) && proc.getKey().world().equals(service))
+        .forEach(proc -> ranks.add(proc.getKey().rank().value()));
+    return ranks;
   }
 
   RankSet ranksPreparingOn(String node, WorldId service) {

@@ -57,7 +57,7 @@ class AllocatorTest {
   @Test
   @DisplayName("SA-41: a shard that is down goes to a node that has finished a load")
   void aLostShardGoesToAProvenNode() {
-    fleet.nodes("abg", 0).index("shard=3,replica=2", 0, "ab??a?").isJoining = true;
+    fleet.nodes("abg", 0).index("replica=2,shard=3", 0, "a?ab??").isJoining = true;
     fleet.node("g").isProven = false;
 
     assertThat(targets()).isEqualTo("bag");
@@ -76,7 +76,7 @@ class AllocatorTest {
   @Test
   @DisplayName("SA-38: if the only free place is beside the other replica, a third rank makes way")
   void aRankMakesWay() {
-    fleet.nodes("abc", 2).index("shard=3,replica=2", 1, "ababc?");
+    fleet.nodes("abc", 2).index("replica=2,shard=3", 1, "aacbb?");
 
     assertThat(fleet.converge()).isEqualTo(2);
     assertThat(fleet.layout(INDEX)).doesNotContain("-");
@@ -84,7 +84,7 @@ class AllocatorTest {
 
   @Test
   void balancingTakesADetourIfZonesForbidTheDirectMove() {
-    fleet.nodes("abcd", 0).index("shard=4,replica=2", 0, "adadadbc");
+    fleet.nodes("abcd", 0).index("replica=2,shard=4", 0, "aaabdddc");
     Map.of("a", "1", "b", "2", "c", "3", "d", "2")
         .forEach((node, zone) -> fleet.node(node).zone = Optional.of(zone));
 
@@ -115,12 +115,18 @@ class AllocatorTest {
         int node = random.nextInt(capacities.length);
         boolean fits =
             free[node] > 0
-                && layout.indexOf(name(node), rank - rank % replicas) < 0
+                && !nodesOf(rank % shards, layout.toString()).contains(name(node))
                 && random.nextInt(4) > 0;
         free[node] -= fits ? 1 : 0;
         layout.append(fits ? name(node) : "?");
       }
-      return fleet.index("shard=%s,replica=%s".formatted(shards, replicas), 1, layout.toString());
+      return fleet.index("replica=%s,shard=%s".formatted(replicas, shards), 1, layout.toString());
+    }
+
+    String nodesOf(int shard, String layout) {
+      return IntStream.iterate(shard, rank -> rank < layout.length(), rank -> rank + shards)
+          .mapToObj(rank -> layout.substring(rank, rank + 1))
+          .collect(Collectors.joining());
     }
 
     static String name(int node) {
@@ -163,8 +169,8 @@ class AllocatorTest {
 
       String layout = sample.layout(INDEX);
       long score = 0;
-      for (int first = 0; first < layout.length(); first += each.replicas) {
-        String nodes = layout.substring(first, first + each.replicas).replace("-", "");
+      for (int shard = 0; shard < each.shards; shard++) {
+        String nodes = each.nodesOf(shard, layout).replace("-", "");
         assertThat(nodes.split("")).as("seed %s", seed).doesNotHaveDuplicates();
         score += Case.score(nodes.length());
       }
@@ -214,8 +220,8 @@ class AllocatorTest {
     Fleet fleet =
         new Fleet()
             .nodes("abcd", 40)
-            .index("shard=6,replica=2", 10, "d-d-a-a-bdb-")
-            .service(new WorldId("words"), "shard=12,replica=2", 5, "bdbdb-b-c-c-c-c-c-c-c-c-");
+            .index("replica=2,shard=6", 10, "ddaabb----d-")
+            .service(new WorldId("words"), "replica=2,shard=12", 5, "bbbbccccccccdd----------");
     fleet.node("a").availability = Availability.LEAVING;
     fleet.node("d").version = "2";
     fleet.isJoining = true;
@@ -226,7 +232,7 @@ class AllocatorTest {
   @Test
   @DisplayName("SA-39: a cluster that is filled to the last rank still separates all replicas")
   void theLastFreeRoomIsNotInOneZone() {
-    Fleet fleet = new Fleet().nodes("abcdef", 1).index("shard=3,replica=2", 1, "");
+    Fleet fleet = new Fleet().nodes("abcdef", 1).index("replica=2,shard=3", 1, "");
     "abcdef"
         .chars()
         .forEach(name -> fleet.node("" + (char) name).zone = Optional.of("" + name % 3));
@@ -236,7 +242,7 @@ class AllocatorTest {
     assertThat(
             IntStream.range(0, 6)
                 .mapToObj(
-                    rank -> List.of(rank / 2, fleet.node(hosts.get(rank).host().node()).zone)))
+                    rank -> List.of(rank % 3, fleet.node(hosts.get(rank).host().node()).zone)))
         .doesNotHaveDuplicates();
   }
 
@@ -269,7 +275,7 @@ class AllocatorTest {
   @Test
   @DisplayName("SA-34: no phase undoes a trial, even if the zones would gain")
   void zonesDoNotUndoTrials() {
-    fleet.nodes("abxy", 0).index("shard=2,replica=2", 0, "abab");
+    fleet.nodes("abxy", 0).index("replica=2,shard=2", 0, "aabb");
     Map.of("a", "1", "b", "2", "x", "2", "y", "1")
         .forEach((node, zone) -> fleet.node(node).zone = Optional.of(zone));
     List.of("x", "y").forEach(node -> fleet.node(node).isReady = false);
@@ -330,11 +336,11 @@ class AllocatorTest {
   @Test
   @DisplayName("SA-47: the room that a broken rank has left attracts no healthy one")
   void aBrokenRankKeepsItsRoom() {
-    fleet.nodes("abcd", 1).index("shard=2,replica=2", 1, "abc-");
+    fleet.nodes("abcd", 1).index("replica=2,shard=2", 1, "acb-");
     Map.of("a", "1", "b", "1", "c", "2", "d", "2")
         .forEach((node, zone) -> fleet.node(node).zone = Optional.of(zone));
-    fleet.node("c").failing = Set.of(2);
-    List.of("c", "d").forEach(node -> fleet.node(node).failed = haveFailed(2));
+    fleet.node("c").failing = Set.of(1);
+    List.of("c", "d").forEach(node -> fleet.node(node).failed = haveFailed(1));
 
     assertThat(fleet.ruling(0, "d", Purpose.BALANCE)).isInstanceOf(Ruling.Declined.class);
     assertThat(fleet.ruling(0, "d", Purpose.PROBE)).isInstanceOf(Ruling.Declined.class);
@@ -343,9 +349,9 @@ class AllocatorTest {
   @Test
   @DisplayName("SA-47: the second replica of a broken shard makes no healthy rank give way")
   void aBrokenShardDisplacesNothing() {
-    fleet.nodes("abc", 2).index("shard=3,replica=2", 1, "ababc?");
-    fleet.node("c").failing = Set.of(4);
-    fleet.node("c").failed = haveFailed(4);
+    fleet.nodes("abc", 2).index("replica=2,shard=3", 1, "aacbb?");
+    fleet.node("c").failing = Set.of(2);
+    fleet.node("c").failed = haveFailed(2);
 
     assertThat(phases()).isEmpty();
   }

@@ -60,13 +60,13 @@ class CleanupTest {
   @DisplayName(
       "SA-45: the copy of a replica without a place is deleted only when a load needs space")
   void aGivenUpReplicaKeepsItsFilesUntilSpaceIsNeeded() {
-    fleet.index("shard=3,replica=2", 1, "a?b?f?");
+    fleet.index("replica=2,shard=3", 1, "abf???");
     List.of("a", "b", "f").forEach(node -> fleet.node(node).capacity = 1);
     full.files = Set.of(0, 2);
     assertThat(obsolete()).isEmpty();
 
-    full.failing = Set.of(4);
-    hasFailed(/* rank= */ 4);
+    full.failing = Set.of(2);
+    hasFailed(/* rank= */ 2);
     assertThat(obsolete()).containsExactly(0);
   }
 
@@ -88,7 +88,7 @@ class CleanupTest {
   @DisplayName(
       "SA-45: while another replica fails too, a copy is deleted only for a shard that is down")
   void anOutageOfTheSourceCostsNoCopy() {
-    fleet.index("shard=2,replica=2", 0, "abab");
+    fleet.index("replica=2,shard=2", 0, "aabb");
     fleet.node("b").failing = Set.of(3);
     full.isReady = false;
     full.files = Set.of(1);
@@ -97,7 +97,7 @@ class CleanupTest {
     assertThat(obsolete()).isEmpty();
 
     fleet.node("a").failing = Set.of(0);
-    fleet.node("b").failing = Set.of(1, 3);
+    fleet.node("b").failing = Set.of(2, 3);
     assertThat(obsolete()).containsExactly(1);
   }
 

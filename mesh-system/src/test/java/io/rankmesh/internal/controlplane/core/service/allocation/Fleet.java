@@ -2,6 +2,7 @@ package io.rankmesh.internal.controlplane.core.service.allocation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.internal.controlplane.core.service.Declaration;
 import io.rankmesh.internal.controlplane.core.service.model.Host;
 import io.rankmesh.internal.controlplane.core.service.model.Ruling;
 import io.rankmesh.internal.controlplane.core.service.model.ServiceRank;
@@ -16,16 +17,17 @@ import io.rankmesh.internal.controlplane.core.service.rules.Purpose;
 import io.rankmesh.internal.controlplane.core.service.rules.Rules;
 import io.rankmesh.internal.protocol.HostNode;
 import io.rankmesh.internal.protocol.HostResources;
+import io.rankmesh.internal.protocol.service.PerShard;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.internal.protocol.service.ServiceReport;
 import io.rankmesh.internal.protocol.service.ServiceReport.FailedStarts;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -33,6 +35,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -88,7 +92,19 @@ final class Fleet {
     }
   }
 
-  private record Declared(ServiceLayout layout, long rankBytes, List<RankInfo> ranks) {}
+  /** What a test can change about a service. */
+  static final class Declared {
+    final ServiceLayout layout;
+    final SortedMap<Integer, RankInfo> ranks = new TreeMap<>();
+    Optional<PerShard> replicas;
+    PerShard bytes;
+
+    Declared(Declaration declaration, long rankBytes) {
+      this.layout = declaration.layout();
+      this.replicas = declaration.replicas();
+      this.bytes = PerShard.all(rankBytes);
+    }
+  }
 
   /** Adds a node for each letter. */
   Fleet nodes(String names, long capacity) {
@@ -102,27 +118,28 @@ final class Fleet {
     return nodes.get(name);
   }
 
+  Declared service(WorldId id) {
+    return services.get(id);
+  }
+
   Fleet index(String shape, long rankBytes, String layout) {
     return service(INDEX, shape, rankBytes, layout);
   }
 
   /**
+   * @param shape see {@link Declaration#of}
    * @param layout a character for each rank: the node on which it serves, {@code -} if it has never
    *     run, or {@code ?} if it is lost. Further ranks have never run.
    */
   Fleet service(WorldId id, String shape, long rankBytes, String layout) {
     Shape parsed = Shape.parse(shape);
-    List<RankInfo> ranks = new ArrayList<>(Collections.nCopies(parsed.size(), RankInfo.NEW));
-    services.put(
-        id,
-        new Declared(
-            new ServiceLayout(parsed, Optional.of("replica").filter(shape::contains)),
-            rankBytes,
-            ranks));
+    services.put(id, new Declared(Declaration.of(parsed), rankBytes));
+    Map<Integer, RankInfo> ranks = services.get(id).ranks;
+    IntStream.range(0, parsed.size()).forEach(rank -> ranks.put(rank, RankInfo.NEW));
     for (int rank = 0; rank < layout.length(); rank++) {
       String place = layout.substring(rank, rank + 1);
       if (place.equals("?")) {
-        ranks.set(
+        ranks.put(
             rank,
             new RankInfo(
                 ProcState.LOST,
@@ -131,7 +148,7 @@ final class Fleet {
                 false,
                 Snapshot.RescueInfo.NONE));
       } else if (!place.equals("-")) {
-        ranks.set(rank, serving(node(place).id));
+        ranks.put(rank, serving(node(place).id));
       }
     }
     return this;
@@ -144,8 +161,8 @@ final class Fleet {
 
   /** Begins to move a rank of the index. */
   Fleet moving(int rank, String to) {
-    List<RankInfo> ranks = services.get(INDEX).ranks;
-    ranks.set(
+    Map<Integer, RankInfo> ranks = services.get(INDEX).ranks;
+    ranks.put(
         rank,
         new RankInfo(
             ProcState.RUNNING,
@@ -163,8 +180,10 @@ final class Fleet {
             new ServiceInfo(
                 id,
                 it.layout,
-                it.ranks.stream().anyMatch(rank -> rank.host().isPresent()),
-                List.copyOf(it.ranks),
+                it.ranks.values().stream().anyMatch(rank -> rank.host().isPresent()),
+                new TreeMap<>(it.ranks),
+                it.replicas.orElse(PerShard.all(1)),
+                /* resized= */ RankSet.none(),
                 /* absences= */ List.of())));
     return new Snapshot(
         nodes.values().stream().filter(node -> node.hasReported).map(this::info).toList(),
@@ -186,8 +205,7 @@ final class Fleet {
 
   private static ServiceReport report(Node node, Declared service) {
     Set<Integer> serving =
-        IntStream.range(0, service.ranks.size())
-            .boxed()
+        service.ranks.keySet().stream()
             .filter(rank -> service.ranks.get(rank).host().equals(Optional.of(node.id)))
             .collect(Collectors.toSet());
     Set<Integer> held = new HashSet<>(serving);
@@ -199,7 +217,9 @@ final class Fleet {
         service.layout,
         /* position= */ 0,
         Optional.of(Duration.ofMinutes(1)),
-        service.rankBytes,
+        service.bytes.max(),
+        Optional.of(service.bytes).filter(bytes -> bytes.min() < bytes.max()),
+        service.replicas,
         /* returnTimeout= */ Duration.ZERO,
         node.files,
         /* deletable= */ Optional.empty(),
@@ -253,13 +273,13 @@ final class Fleet {
         return loads;
       }
       for (WorldId id : plans.keySet()) {
-        List<RankInfo> ranks = services.get(id).ranks;
-        plans.get(id).placed().forEach((rank, place) -> ranks.set(rank, serving(place.host())));
+        Map<Integer, RankInfo> ranks = services.get(id).ranks;
+        plans.get(id).placed().forEach((rank, place) -> ranks.put(rank, serving(place.host())));
         plans
             .get(id)
             .preempted()
             .forEach(rank ->
-                ranks.set(
+                ranks.put(
                     rank,
                     new RankInfo(
                         ProcState.STOPPED,
@@ -272,7 +292,11 @@ final class Fleet {
       for (NodeInfo node : snapshot().nodes()) {
         assertThat(
                 node.reports().values().stream()
-                    .mapToLong(it -> it.serving().size() * it.rankBytes())
+                    .mapToLong(it ->
+                        it.serving().stream()
+                            .map(it.layout()::shardOf)
+                            .mapToLong(it::bytesOf)
+                            .sum())
                     .sum())
             .isLessThanOrEqualTo(node.resources().capacityBytes());
       }
@@ -281,7 +305,7 @@ final class Fleet {
 
   /** Returns the node of each rank, with {@code -} for one that has none. */
   String layout(WorldId service) {
-    return services.get(service).ranks.stream()
+    return services.get(service).ranks.values().stream()
         .map(rank -> rank.host().map(HostNode::node).orElse("-"))
         .collect(Collectors.joining());
   }

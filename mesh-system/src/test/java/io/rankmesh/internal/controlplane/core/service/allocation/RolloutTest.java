@@ -59,15 +59,15 @@ class RolloutTest {
 
   @Test
   void ifNoOldNodeHasRoomToTryAShardItsFailureOnTwoNewNodesCounts() {
-    fleet.nodes("abx", 2).index("shard=3,replica=2", 1, "abaxbx");
+    fleet.nodes("abx", 2).index("replica=2,shard=3", 1, "aabbxx");
     List.of("b", "x").forEach(name -> fleet.node(name).version = "2");
     fleet.node("x").isReady = false;
     fleet.node("x").failing = Set.of(5);
-    fleet.node("b").queued = Set.of(4);
+    fleet.node("b").queued = Set.of(2);
     rankFailsOn("x", /* rank= */ 5);
     assertThat(fleet.host("x").state()).isEqualTo(NodeState.REJECTED);
 
-    rankFailsOn("b", /* rank= */ 4);
+    rankFailsOn("b", /* rank= */ 2);
     assertThat(fleet.host("x").state()).isEqualTo(NodeState.STARTING);
   }
 

@@ -94,7 +94,7 @@ class RulesTest {
   @Test
   @DisplayName("SA-35: a moving replica keeps the other one off both nodes")
   void aMovingReplicaKeepsTheOtherOffBothNodes() {
-    fleet.index("replica=2", 0, "a?").moving(0, "b");
+    fleet.index("replica=2,shard=1", 0, "a?").moving(0, "b");
 
     assertThat(fleet.ruling(1, "a")).isEqualTo(no(WaitReason.REPLICA_ON_HOST));
     assertThat(fleet.ruling(1, "b")).isEqualTo(no(WaitReason.REPLICA_ON_HOST));
@@ -103,7 +103,7 @@ class RulesTest {
 
   @Test
   void theLastServingReplicaMovesOnlyIfItMust() {
-    fleet.index("replica=2", 0, "ab").node("b").failing = Set.of(1);
+    fleet.index("replica=2,shard=1", 0, "ab").node("b").failing = Set.of(1);
 
     assertThat(fleet.ruling(0, "c")).isEqualTo(waitFor(WaitReason.LAST_REPLICA));
     assertThat(fleet.ruling(1, "c")).isEqualTo(Ruling.YES);
@@ -136,11 +136,11 @@ class RulesTest {
   @Test
   @DisplayName("SA-40: only further replicas that have never run wait for nodes that are joining")
   void onlyNewFurtherReplicasWaitForJoiningNodes() {
-    fleet.index("shard=3,replica=2", 0, "a-a?--").isJoining = true;
+    fleet.index("replica=2,shard=3", 0, "aa--?-").isJoining = true;
 
-    assertThat(fleet.ruling(1, "b")).isEqualTo(waitFor(WaitReason.NODE_JOINED));
-    assertThat(fleet.ruling(3, "b")).isEqualTo(Ruling.YES);
+    assertThat(fleet.ruling(3, "b")).isEqualTo(waitFor(WaitReason.NODE_JOINED));
     assertThat(fleet.ruling(4, "b")).isEqualTo(Ruling.YES);
+    assertThat(fleet.ruling(2, "b")).isEqualTo(Ruling.YES);
   }
 
   @Test
@@ -155,14 +155,14 @@ class RulesTest {
 
   @Test
   void inAnUpdateFurtherReplicasTakeNoMoreThanTheirShareAndNoSharedZone() {
-    fleet.index("shard=3,replica=2", 0, "aca-c-").isJoining = true;
+    fleet.index("replica=2,shard=3", 0, "aacc--").isJoining = true;
     fleet.node("c").version = "2";
     fleet.node("a").zone = Optional.of("east");
     fleet.node("b").zone = Optional.of("east");
     fleet.node("c").zone = Optional.of("west");
 
-    assertThat(fleet.ruling(3, "c")).isEqualTo(no(WaitReason.UPDATE_IN_PROGRESS));
-    assertThat(fleet.ruling(3, "b")).isEqualTo(no(WaitReason.UPDATE_IN_PROGRESS));
+    assertThat(fleet.ruling(4, "c")).isEqualTo(no(WaitReason.UPDATE_IN_PROGRESS));
+    assertThat(fleet.ruling(4, "b")).isEqualTo(no(WaitReason.UPDATE_IN_PROGRESS));
     assertThat(fleet.ruling(5, "b")).isEqualTo(Ruling.YES);
   }
 
@@ -179,10 +179,10 @@ class RulesTest {
 
   @Test
   void theReasonForAWaitIsThatOfTheNodeThatCameClosest() {
-    fleet.index("shard=2,replica=2", 20, "b?c?").node("a").capacity = 1;
+    fleet.index("replica=2,shard=2", 20, "bc??").node("a").capacity = 1;
 
     assertThat(fleet.plan().obstacles())
-        .containsOnlyKeys(1, 3)
+        .containsOnlyKeys(2, 3)
         .containsValue(new Ruling.No(WaitReason.NO_ROOM));
   }
 
