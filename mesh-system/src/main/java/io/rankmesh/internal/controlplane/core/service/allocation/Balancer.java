@@ -21,7 +21,8 @@ import java.util.function.Predicate;
  * from scratch.
  *
  * <p>Each step lowers one of these measures, and raises none of the earlier ones. So balancing
- * ends.
+ * ends. A step may make an earlier one needless, also one of another service. So the plan goes on
+ * until no service finds a step, and revises its own moves, which costs nothing before they begin.
  */
 final class Balancer implements Chains.Moves {
   private final Service service;
@@ -71,14 +72,18 @@ final class Balancer implements Chains.Moves {
 
   private static void run(Cluster cluster, Purpose purpose, Predicate<ServiceRank> isMovable) {
     Tally tally = new Tally(cluster);
-    for (Service service : cluster.services()) {
-      if (service.ranks().stream().anyMatch(isMovable)) {
-        WarmMoves.plan(service, purpose, tally, isMovable);
-        Balancer balancer = new Balancer(service, purpose, tally, isMovable);
-        balancer.separateZones();
-        Chains.evenOut(service, tally, balancer);
-      }
-    }
+    List<Balancer> balancers =
+        cluster.services().stream()
+            .filter(service -> service.ranks().stream().anyMatch(isMovable))
+            .map(service -> new Balancer(service, purpose, tally, isMovable))
+            .toList();
+    cluster.journal().exhaust(() -> balancers.forEach(Balancer::improve));
+  }
+
+  private void improve() {
+    WarmMoves.plan(service, purpose, tally, isMovable);
+    separateZones();
+    Chains.evenOut(service, tally, this);
   }
 
   private void separateZones() {

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -67,8 +68,28 @@ final class Chains {
 
   /** Makes the moves of one chain that begins at a host. Returns false if there is none. */
   private boolean relieve(Host donor) {
+    List<ServiceRank> ranks = moves.from(donor);
+    // If the move of the smallest rank gains nothing, that of a larger one doesn't either.
+    Optional<Shard> smallest =
+        ranks.stream().map(ServiceRank::shard).min(Comparator.comparingLong(Shard::weight));
+    return smallest.filter(shard -> gainsFromAny(shard, donor, receivers)).isPresent()
+        && (moveOne(ranks, donor, receivers.getFirst()) || followChain(ranks, donor));
+  }
+
+  /** Any rank suits the emptiest host better than a fuller one, which might have to pass it on. */
+  private boolean moveOne(List<ServiceRank> ranks, Host donor, Host emptiest) {
+    for (ServiceRank rank : ranks) {
+      if (tally.evensOut(rank.shard(), donor, emptiest) && moves.isAllowed(rank, emptiest)) {
+        moves.make(rank, emptiest);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean followChain(List<ServiceRank> ranks, Host donor) {
     Set<Long> tried = new HashSet<>();
-    for (ServiceRank rank : moves.from(donor)) {
+    for (ServiceRank rank : ranks) {
       Shard shard = rank.shard();
       if (tried.add(shard.weight())
           && !deadEnds.contains(new Start(donor, shard.weight()))

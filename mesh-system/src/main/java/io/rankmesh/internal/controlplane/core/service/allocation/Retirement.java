@@ -23,7 +23,7 @@ final class Retirement implements Chains.Moves {
     ABSENT,
     FAULTY,
     LOADING,
-    /** It serves, but is about to move or restart. */
+    /** It serves, but its host is leaving, or it is moving for the sake of the placement. */
     UNSETTLED,
     SERVING,
     /** It is the only one that some host can run. */
@@ -39,7 +39,7 @@ final class Retirement implements Chains.Moves {
       } else if (!rank.isServing()) {
         return LOADING;
       }
-      return rank.target().isEmpty() && rank.host().isUsable() && !rank.isRequested()
+      return rank.host().isUsable() && (rank.target().isEmpty() || rank.isRequested())
           ? SERVING
           : UNSETTLED;
     }

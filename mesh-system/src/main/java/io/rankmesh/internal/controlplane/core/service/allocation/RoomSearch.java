@@ -34,7 +34,7 @@ import java.util.function.Predicate;
  */
 final class RoomSearch {
 
-  private static final int MAX_EXACT_KINDS = 100;
+  private static final int MAX_EXACT_ATTEMPTS = 2_000;
 
   /** What the search may do to other ranks, from the least harm to the most. */
   private enum Means {
@@ -64,6 +64,9 @@ final class RoomSearch {
    * search could take very long. So a plan follows only this many links of chains.
    */
   private int linksLeft = 1000;
+
+  /** How often this plan has tried to make room on a host. */
+  private int attempts;
 
   /** The hosts of each service that had room for a rank when the current search began. */
   private final Map<Service, List<Host>> spare = new HashMap<>();
@@ -130,7 +133,7 @@ final class RoomSearch {
    */
   private long sizeClass(ServiceRank rank) {
     long bytes = rank.shard().bytes();
-    return deadEnds.size() < MAX_EXACT_KINDS
+    return attempts < MAX_EXACT_ATTEMPTS
             || rank.service().smallestWeight() == rank.service().largestWeight()
         ? bytes
         : Long.highestOneBit(bytes);
@@ -155,12 +158,14 @@ final class RoomSearch {
         .toList();
   }
 
-  /** Returns the hosts that may have room now, including what a larger rank has just left. */
-  private List<Host> spareHosts(Service service) {
+  /** Returns the hosts that may have room for a rank, including what a larger one has just left. */
+  private List<Host> spareHosts(ServiceRank rank) {
+    Service service = rank.service();
     List<Host> hosts = new ArrayList<>(requireNonNull(spare.get(service)));
     for (Room room : clearing) {
       room.hosts().stream().filter(host -> host.service().equals(service)).forEach(hosts::add);
     }
+    hosts.removeIf(host -> !host.hasRoomFor(rank));
     return hosts;
   }
 
@@ -211,8 +216,7 @@ final class RoomSearch {
   }
 
   private boolean relocate(ServiceRank rank) {
-    return takeOff(
-        rank, () -> placeInFreeRoom(rank, spareHosts(rank.service()), Purpose.MAKE_ROOM));
+    return takeOff(rank, () -> placeInFreeRoom(rank, spareHosts(rank), Purpose.MAKE_ROOM));
   }
 
   private boolean passOn(ServiceRank rank, Search search) {
@@ -247,6 +251,7 @@ final class RoomSearch {
    */
   private boolean squeezeIn(
       ServiceRank rank, Host host, Search search, Predicate<ServiceRank> remove) {
+    attempts++;
     Room room = host.room();
     List<ServiceRank> others = candidates(room, search);
     rank.decide(Decision.on(host));

@@ -110,7 +110,7 @@ public final class Host {
 
   /** Returns whether a further rank fits beside those that the plan has on the node so far. */
   public boolean hasRoomFor(ServiceRank rank) {
-    return bytesOf(rank) == 0 || bytesOf(rank) <= room.freeBytes();
+    return bytesOf(rank) <= Math.max(0, room.freeBytes());
   }
 
   public boolean isTooSmallFor(ServiceRank rank) {
@@ -170,16 +170,15 @@ public final class Host {
   /**
    * Returns how much a further weight would take the host away from its {@link #fairLoad}, if it
    * had some load; negative if it would come closer. Ranks can't be divided, so all loads between
-   * the two nearest multiples of the largest one count as fair.
+   * the two nearest multiples of the largest one count as fair, with a margin of a quarter of it,
+   * or ranks that are slightly smaller would just miss the range.
    */
   public double unfairness(long someLoad, long added) {
-    double lower = Math.floor(fairLoad() / service.largestWeight()) * service.largestWeight();
-    double before =
-        someLoad - Math.clamp((double) someLoad, lower, lower + service.largestWeight());
-    double after =
-        someLoad
-            + added
-            - Math.clamp((double) (someLoad + added), lower, lower + service.largestWeight());
+    double unit = service.largestWeight();
+    double lower = (Math.floor(fairLoad() / unit) - 0.25) * unit;
+    double upper = lower + 1.5 * unit;
+    double before = someLoad - Math.clamp(someLoad, lower, upper);
+    double after = someLoad + added - Math.clamp(someLoad + added, lower, upper);
     return (after - before) * (after + before) / size;
   }
 

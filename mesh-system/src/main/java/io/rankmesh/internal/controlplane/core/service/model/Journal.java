@@ -37,6 +37,13 @@ public final class Journal {
     return answer;
   }
 
+  /** Repeats a search until it takes no decision. */
+  public void exhaust(Runnable search) {
+    for (int before = -1; undo.size() > before; search.run()) {
+      before = undo.size();
+    }
+  }
+
   void record(Runnable inverse) {
     undo.push(inverse);
   }

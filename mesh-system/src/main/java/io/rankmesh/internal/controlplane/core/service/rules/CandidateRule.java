@@ -2,6 +2,7 @@ package io.rankmesh.internal.controlplane.core.service.rules;
 
 import io.rankmesh.internal.controlplane.core.service.model.Host;
 import io.rankmesh.internal.controlplane.core.service.model.NodeState;
+import io.rankmesh.internal.controlplane.core.service.model.Phase;
 import io.rankmesh.internal.controlplane.core.service.model.Ruling;
 import io.rankmesh.internal.controlplane.core.service.model.ServiceRank;
 import io.rankmesh.internal.protocol.service.ServiceReport;
@@ -28,7 +29,7 @@ final class CandidateRule implements Rule {
       case OVERTAKE -> rank.isUrgent() && rank.plannedHost().isUsable() && hangs(rank);
       case TRIAL, PROBE -> rank.servesAtRest();
       case SPREAD -> movesForFree(rank) || is(rank, ServiceRank.State.LOADING);
-      case BALANCE -> movesForFree(rank) || rank.servesAtRest();
+      case BALANCE -> movesForFree(rank) || rank.servesAtRest() || rank.phase() == Phase.BALANCE;
     };
   }
 

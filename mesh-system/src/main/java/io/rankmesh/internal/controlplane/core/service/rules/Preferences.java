@@ -5,6 +5,7 @@ import io.rankmesh.internal.controlplane.core.service.model.Host;
 import io.rankmesh.internal.controlplane.core.service.model.ServiceRank;
 import io.rankmesh.internal.controlplane.core.service.model.Shard;
 import io.rankmesh.internal.protocol.service.ServiceReport;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -104,9 +105,11 @@ public final class Preferences {
   public static Optional<Host> best(
       ServiceRank rank, List<Host> hosts, Predicate<Host> isPermitted) {
     Host best = null;
+    double[] lowest = new double[ALL.size()];
     for (Host host : hosts) {
-      if ((best == null || compare(rank, host, best) < 0) && isPermitted.test(host)) {
+      if ((best == null || compare(rank, host, lowest) < 0) && isPermitted.test(host)) {
         best = host;
+        lowest = costs(rank, host);
       }
     }
     return Optional.ofNullable(best);
@@ -125,12 +128,18 @@ public final class Preferences {
 
   /** Orders hosts for a rank, the best first. */
   public static Comparator<Host> bestFirst(ServiceRank rank) {
-    return (one, other) -> compare(rank, one, other);
+    return (one, other) -> compare(rank, one, costs(rank, other));
   }
 
-  private static int compare(ServiceRank rank, Host one, Host other) {
-    for (Preference preference : ALL) {
-      double order = preference.cost(rank, one) - preference.cost(rank, other);
+  private static double[] costs(ServiceRank rank, Host host) {
+    double[] costs = new double[ALL.size()];
+    Arrays.setAll(costs, index -> ALL.get(index).cost(rank, host));
+    return costs;
+  }
+
+  private static int compare(ServiceRank rank, Host host, double[] otherCosts) {
+    for (int index = 0; index < otherCosts.length; index++) {
+      double order = ALL.get(index).cost(rank, host) - otherCosts[index];
       if (order != 0) {
         return order < 0 ? -1 : 1;
       }
