@@ -68,12 +68,14 @@ final class Chains {
 
   /** Makes the moves of one chain that begins at a host. Returns false if there is none. */
   private boolean relieve(Host donor) {
-    List<ServiceRank> ranks = moves.from(donor);
     // If the move of the smallest rank gains nothing, that of a larger one doesn't either.
     Optional<Shard> smallest =
-        ranks.stream().map(ServiceRank::shard).min(Comparator.comparingLong(Shard::weight));
-    return smallest.filter(shard -> gainsFromAny(shard, donor, receivers)).isPresent()
-        && (moveOne(ranks, donor, receivers.getFirst()) || followChain(ranks, donor));
+        donor.ranks().stream().map(ServiceRank::shard).min(Comparator.comparingLong(Shard::weight));
+    if (smallest.isEmpty() || !gainsFromAny(smallest.get(), donor, receivers)) {
+      return false;
+    }
+    List<ServiceRank> ranks = moves.from(donor);
+    return moveOne(ranks, donor, receivers.getFirst()) || followChain(ranks, donor);
   }
 
   /** Any rank suits the emptiest host better than a fuller one, which might have to pass it on. */
