@@ -369,6 +369,17 @@ public final class Scene {
     return requestChange(new Change.Move(ref(proc.world()), ranksOf(proc), Optional.of(node)));
   }
 
+  /** Sets the number of replicas of some shards, or of all if none is given. */
+  public ChangeReply requestReplicas(WorldId service, int replicas, Integer... shards) {
+    return requestChange(
+        new Change.SetReplicas(ref(service), RankSet.of(List.of(shards)), Optional.of(replicas)));
+  }
+
+  public ChangeReply requestResetOfReplicas(WorldId service, Integer... shards) {
+    return requestChange(
+        new Change.SetReplicas(ref(service), RankSet.of(List.of(shards)), Optional.empty()));
+  }
+
   public ChangeReply requestDrain(String node) {
     return requestChange(new Change.Drain(node, /* isForced= */ false));
   }
@@ -394,7 +405,7 @@ public final class Scene {
     return ((Progress.Failed) progressOf(reply)).reason();
   }
 
-  static String refusalOf(ChangeReply reply) {
+  public static String refusalOf(ChangeReply reply) {
     return ((ChangeReply.Refused) reply).refusal().toString();
   }
 

@@ -138,6 +138,9 @@ public final class ServiceHosts {
   /** All warnings that the control plane has published. */
   final List<String> warnings = new ArrayList<>();
 
+  /** All that the control plane has logged about whole services. */
+  final List<Effect.LogService> log = new ArrayList<>();
+
   public ServiceHosts(Scene scene) {
     this.scene = scene;
     this.startedAt = scene.now;
@@ -344,6 +347,8 @@ public final class ServiceHosts {
       } else if (timer.deadline() instanceof Effect.Deadline.Return) {
         returnDeadlines.put(timer.deadline(), timer.after());
       }
+    } else if (request instanceof Effect.LogService line) {
+      log.add(line);
     } else if (request instanceof Effect.CancelDeadline timer) {
       returnDeadlines.remove(timer.deadline());
     } else if (request instanceof Effect.TerminateProcs stop) {
@@ -488,6 +493,13 @@ public final class ServiceHosts {
     ServiceReport last = reported.getOrDefault(node, Map.of()).get(service);
     return (last != null && last.isReady())
         || (plans.containsKey(node) && plans.get(node).ready().contains(service));
+  }
+
+  /** Returns the nodes on which the replicas of a shard run, in the order of their numbers. */
+  String nodesOf(int shard) {
+    return scene.snapshot(TRAIN).service().orElseThrow().shards().get(shard).replicas().stream()
+        .map(replica -> replica.node().orElse("-"))
+        .collect(Collectors.joining());
   }
 
   /** Returns how many ranks of all services run on a node. */

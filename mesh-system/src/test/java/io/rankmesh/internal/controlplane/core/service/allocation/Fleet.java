@@ -23,6 +23,7 @@ import io.rankmesh.internal.protocol.service.ServiceReport;
 import io.rankmesh.internal.protocol.service.ServiceReport.FailedStarts;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
@@ -50,6 +51,9 @@ final class Fleet {
   private final Map<String, Node> nodes = new LinkedHashMap<>();
   private final Map<WorldId, Declared> services = new LinkedHashMap<>();
   boolean isJoining;
+
+  /** The nodes to which {@link #converge} has taken each rank, after the one that it began on. */
+  final Map<ProcId, List<String>> journeys = new HashMap<>();
 
   /** What a test can change about a node. */
   static final class Node {
@@ -265,6 +269,8 @@ final class Fleet {
 
   /** Carries out plans until one is empty. Returns the number of loads. */
   int converge() {
+    journeys.clear();
+    noteJourneys();
     for (int loads = 0, round = 0; ; round++) {
       assertThat(round).as("rounds, which must come to an end").isLessThan(100);
       Map<WorldId, Plan> plans = Allocator.plan(snapshot());
@@ -289,6 +295,7 @@ final class Fleet {
                         Snapshot.RescueInfo.NONE)));
         loads += plans.get(id).placed().size();
       }
+      noteJourneys();
       for (NodeInfo node : snapshot().nodes()) {
         assertThat(
                 node.reports().values().stream()
@@ -301,6 +308,17 @@ final class Fleet {
             .isLessThanOrEqualTo(node.resources().capacityBytes());
       }
     }
+  }
+
+  private void noteJourneys() {
+    services.forEach((id, service) ->
+        service.ranks.forEach((rank, info) -> {
+          List<String> journey = journeys.computeIfAbsent(id.proc(rank), _ -> new ArrayList<>());
+          info.host()
+              .map(HostNode::node)
+              .filter(node -> journey.isEmpty() || !journey.getLast().equals(node))
+              .ifPresent(journey::add);
+        }));
   }
 
   /** Returns the node of each rank, with {@code -} for one that has none. */
