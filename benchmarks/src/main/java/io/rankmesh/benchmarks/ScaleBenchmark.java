@@ -1,10 +1,12 @@
 package io.rankmesh.benchmarks;
 
+import io.rankmesh.benchmarks.PlannedService.Sizes;
 import io.rankmesh.internal.protocol.HostNode;
 import java.lang.ref.Reference;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Function;
 
 /** Measures the decisions of the control plane's core, without actors, network or storage. */
 final class ScaleBenchmark {
@@ -53,8 +55,27 @@ final class ScaleBenchmark {
   private static void planning(Results results, int ranks) throws Exception {
     List<HostNode> hosts = new Fleet(ranks / RANKS_PER_HOST * Fleet.PROCS_PER_HOST).hosts();
     String size = "%s ranks on %s hosts".formatted(ranks, hosts.size());
-    results.measure("plan " + size, 2, 5, () -> new PlannedService(hosts, ranks / 2).planAll());
-    PlannedService service = new PlannedService(hosts, ranks / 2);
+    Function<Sizes, PlannedService> twoReplicas =
+        sizes -> new PlannedService(hosts, /* shards= */ ranks / 2, /* replicas= */ 2, sizes);
+    results.measure("plan " + size, 2, 5, () -> twoReplicas.apply(Sizes.EQUAL).planAll());
+    results.measure(
+        "plan with unequal sizes", 1, 3, () -> twoReplicas.apply(Sizes.UNEQUAL).planAll());
+    results.measure(
+        "plan with too little room",
+        1,
+        3,
+        () -> twoReplicas.apply(Sizes.TOO_LITTLE_ROOM).planAll());
+    results.measure(
+        "plan from three replicas to two",
+        1,
+        3,
+        () -> {
+          PlannedService shrinking =
+              new PlannedService(hosts, /* shards= */ ranks / 3, /* replicas= */ 3, Sizes.EQUAL);
+          shrinking.planAll();
+          return shrinking.planOneReplicaLess();
+        });
+    PlannedService service = twoReplicas.apply(Sizes.EQUAL);
     service.planAll();
     Iterator<HostNode> lost = hosts.iterator();
     int losses = Math.min(10, hosts.size() / 12);

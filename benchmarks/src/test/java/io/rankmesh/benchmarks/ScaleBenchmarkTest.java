@@ -15,7 +15,7 @@ class ScaleBenchmarkTest {
     ScaleBenchmark.run(new Results(new PrintStream(table, true, UTF_8), 2), 20);
 
     assertThat(table.toString(UTF_8))
-        .hasLineCount(10)
+        .hasLineCount(13)
         .containsPattern("\\| eviction \\| [0-9.]+ m?s \\|");
   }
 }
