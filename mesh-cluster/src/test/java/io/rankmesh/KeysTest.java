@@ -45,14 +45,12 @@ class KeysTest {
   }
 
   @Test
-  void aSliceOfAServiceWithReplicasSelectsItsReplicasOfTheShardOfAKeyOrRefuses() {
+  void aSliceOfAServiceWithReplicasSelectsTheShardOfAKeyOrRefuses() {
     ActorMesh<Command> all =
-        local.mesh().service(service("copied", "rack=2,replica=3,part=2").withReplicas("replica"));
+        local.mesh().service(service("copied", "rack=2,part=2").withReplicas(3));
 
     for (String key : KEYS) {
-      int shard = Shape.of(4).rankOfKey(key);
-      int first = shard / 2 * 6 + shard % 2;
-      assertThat(ranks(all.forKey(key))).containsExactly(first, first + 2, first + 4);
+      assertThat(ranks(all.forKey(key))).containsExactly(Shape.of(4).rankOfKey(key));
     }
     verifySlicesOf(all);
   }

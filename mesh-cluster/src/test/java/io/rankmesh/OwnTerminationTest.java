@@ -270,10 +270,10 @@ class OwnTerminationTest {
     return mesh.service(
         ServiceSpec.of(
                 "echo",
-                "shard=2,replica=1",
+                "shard=2",
                 Echo.Command.class,
                 spawn -> Echo.create(spawn, new Echo.Params(-1)))
-            .withReplicas("replica"));
+            .withReplicas(1));
   }
 
   private static OwnedActorMesh<Echo.Command> spawn(Mesh mesh, WorldSpec spec) {

@@ -296,8 +296,10 @@ class RollingUpdateTest {
     List<ActorSystem<Void>> others = nodes.subList(1, 3);
     awaitEvenLayout();
     Waiting.untilAsserted(() ->
-        assertThat(get(replicas(lost).ask(String.class, Locate::new).gather()).successes())
+        assertThat(get(replicas(lost).ask(String.class, Locate::new).gatherReplicas()))
+            .map(ReplicaReply::reply)
             .hasSize(3)
+            .hasOnlyElementsOfType(Reply.Value.class)
             .doesNotHaveDuplicates());
     others.forEach(node -> get(replicas(node).ask(String.class, Locate::new).barrier()));
 
@@ -321,8 +323,7 @@ class RollingUpdateTest {
         });
     return Mesh.get(node)
         .service(
-            ServiceSpec.of("copies", "replica=3", Locate.class, spawn -> member)
-                .withReplicas("replica"));
+            ServiceSpec.of("copies", "shard=1", Locate.class, spawn -> member).withReplicas(3));
   }
 
   @Test

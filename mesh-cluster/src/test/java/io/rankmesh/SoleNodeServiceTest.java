@@ -156,25 +156,27 @@ class SoleNodeServiceTest {
             .service(
                 ServiceSpec.of(
                         "index",
-                        "part=2,copy=2",
+                        "part=2",
                         Object.class,
                         spawn ->
                             Behaviors.<Object>receiveMessage(any -> {
                               throw new IllegalStateException("corrupt");
                             }))
-                    .withReplicas("copy"));
+                    .withReplicas(2));
     ActorMesh<Object> shard = index.slice("part", 1);
     String here = "node " + node.address().hostPort().replaceFirst(".*@", "");
 
     // One node has room for only one of the two replicas.
     assertThat(get(shard.ask(String.class, Ping::new).gather()).failures())
-        .satisfiesExactly(
-            thrown ->
-                assertThat(thrown)
-                    .startsWith("index[2] (shard 1, replica 0, " + here + "): ")
-                    .contains("corrupt"),
-            unplaced -> assertThat(unplaced).startsWith("index[3] (shard 1, replica 1): "));
-    assertThatThrownBy(() -> get(shard.deliver("update")))
+        .singleElement()
+        .asString()
+        .startsWith("index[1] (shard 1, replica 0, " + here + "): ")
+        .contains("corrupt");
+    assertThat(get(shard.replica(1).ask(String.class, Ping::new).gather()).failures())
+        .singleElement()
+        .asString()
+        .startsWith("index[3] (shard 1, replica 1): ");
+    assertThatThrownBy(() -> get(shard.replica(1).deliver("update")))
         .hasMessageContaining("index[3] (shard 1, replica 1): a ");
   }
 

@@ -212,8 +212,8 @@ class PackageExamplesTest {
               return Behaviors.same();
             });
     ServiceSpec<Greet> spec =
-        ServiceSpec.of("greeter", "shard=2,replica=2", Greet.class, behavior)
-            .withReplicas("replica")
+        ServiceSpec.of("greeter", "shard=2", Greet.class, behavior)
+            .withReplicas(2)
             .withMemoryPerRank(1 << 20);
 
     ActorTestKit node = TestKits.create();

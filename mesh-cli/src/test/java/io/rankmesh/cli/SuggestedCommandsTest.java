@@ -146,7 +146,8 @@ class SuggestedCommandsTest {
         respawns,
         Duration.ZERO,
         Map.of(),
-        false);
+        false,
+        /* replicas= */ Optional.empty());
   }
 
   private static FinishedWorld finished(String id) {

@@ -46,10 +46,9 @@ final class DiskIndex {
 
   static ServiceSpec<Query> spec(ShardFolder folder, IntFunction<String> download) {
     Preparation<String> load =
-        Preparation.of(
-            at -> open(folder, at.without("replica").rank(), download), Duration.ofMinutes(20));
-    return ServiceSpec.of("index", "shard=3,replica=2", Query.class, load, DiskIndex::member)
-        .withReplicas("replica")
+        Preparation.of(at -> open(folder, at.rank(), download), Duration.ofMinutes(20));
+    return ServiceSpec.of("index", "shard=3", Query.class, load, DiskIndex::member)
+        .withReplicas(2)
         .withLocalShards(folder)
         .withReturnTimeout(Duration.ofMinutes(5));
   }

@@ -10,6 +10,8 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Ask;
 import io.rankmesh.Mesh;
+import io.rankmesh.ReplicaReply;
+import io.rankmesh.Reply;
 import io.rankmesh.service.ServiceSpec;
 import io.rankmesh.service.ServiceStatus;
 import io.rankmesh.service.ShardHealth;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -102,7 +105,12 @@ class LocalShardsTest {
     mesh.leave(nodes.get("c"));
 
     assertThat(get(ask().asReplicaRead().gather()).successes()).hasSize(DiskIndex.SHARDS);
-    assertThat(get(ask().gather()).failures())
+    assertThat(get(ask().gather()).successes()).hasSize(DiskIndex.SHARDS);
+    assertThat(
+            IntStream.of(0, 1)
+                .mapToObj(replica -> handles.get("a").replica(replica))
+                .map(one -> one.ask(String.class, Query::new).withTimeout(FOR_EVER).gather())
+                .flatMap(result -> get(result).failures().stream()))
         .hasSize(2)
         .allMatch(failure -> failure.contains("return timeout"));
     assertThat(folder("c").list()).isEqualTo(shards);
@@ -130,7 +138,10 @@ class LocalShardsTest {
 
     awaitTwoShardsOnEachDisk();
     assertThat(downloads).hasValue(0);
-    assertThat(get(ask().gather()).successes()).hasSize(6);
+    assertThat(get(ask().gatherReplicas()))
+        .map(ReplicaReply::reply)
+        .hasSize(6)
+        .hasOnlyElementsOfType(Reply.Value.class);
   }
 
   @Test
@@ -148,14 +159,14 @@ class LocalShardsTest {
   @Test
   void theOptionsNeedAPreparationAndReplicas() throws IOException {
     ServiceSpec<Query> plain =
-        ServiceSpec.of("index", "shard=3,replica=2", Query.class, spawn -> Behaviors.empty());
+        ServiceSpec.of("index", "shard=3", Query.class, spawn -> Behaviors.empty());
     ShardFolder folder = folder("a");
 
     assertThatThrownBy(() -> plain.withLocalShards(folder)).hasMessageContaining("preparation");
     assertThatThrownBy(() -> plain.withReturnTimeout(FOR_EVER))
         .hasMessageContaining("withReplicas");
     for (Duration timeout : List.of(Duration.ofMillis(-1), FOR_EVER.plusMillis(1))) {
-      assertThatThrownBy(() -> plain.withReplicas("replica").withReturnTimeout(timeout))
+      assertThatThrownBy(() -> plain.withReplicas(2).withReturnTimeout(timeout))
           .isInstanceOf(IllegalArgumentException.class);
     }
   }

@@ -29,13 +29,11 @@ final class ReplicatedCatalog {
   record Poll() implements Command {}
 
   static ActorMesh<Command> init(ActorSystem<?> system, List<String> log) {
-    Preparation<Copy> load =
-        Preparation.of(at -> new Copy(at.without("replica"), log), Duration.ofMinutes(2));
+    Preparation<Copy> load = Preparation.of(at -> new Copy(at, log), Duration.ofMinutes(2));
     return Mesh.get(system)
         .service(
-            ServiceSpec.of(
-                    "catalog", "shard=3,replica=2", Command.class, load, ReplicatedCatalog::replica)
-                .withReplicas("replica"));
+            ServiceSpec.of("catalog", "shard=3", Command.class, load, ReplicatedCatalog::replica)
+                .withReplicas(2));
   }
 
   static Behavior<Command> replica(SpawnContext spawn, Copy copy) {

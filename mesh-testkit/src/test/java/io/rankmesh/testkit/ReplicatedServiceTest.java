@@ -16,7 +16,10 @@ import io.rankmesh.ActorMesh;
 import io.rankmesh.Ask;
 import io.rankmesh.Gathered;
 import io.rankmesh.Mesh;
+import io.rankmesh.ReplicaReply;
+import io.rankmesh.Reply;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.service.Preparation;
 import io.rankmesh.service.ServiceSpec;
@@ -36,12 +39,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Services with replicas, and reads of them. Each member replies with its rank. */
+/** Services with replicas, and reads of them. Each member replies with its rank in the world. */
 class ReplicatedServiceTest {
   private final TestMesh mesh = TestMesh.start();
   private final ActorSystem<?> first = mesh.system();
@@ -68,11 +72,12 @@ class ReplicatedServiceTest {
         Query.class,
         spawn -> {
           onStart.on(spawn.rank());
-          return member(spawn.rank());
+          return member(spawn);
         });
   }
 
-  private Behavior<Query> member(int rank) {
+  private Behavior<Query> member(SpawnContext spawn) {
+    int rank = spawn.proc().rank().value();
     return Behaviors.receive(Query.class)
         .onMessage(
             Query.class,
@@ -92,8 +97,8 @@ class ReplicatedServiceTest {
 
   /** Declares a service on the first node and on a new one, and returns the first's handle. */
   private ActorMesh<Query> onTwoNodes(ServiceSpec<Query> spec) {
-    Mesh.get(mesh.join()).service(spec.withReplicas("replica"));
-    return Mesh.get(first).service(spec.withReplicas("replica"));
+    Mesh.get(mesh.join()).service(spec.withReplicas(2));
+    return Mesh.get(first).service(spec.withReplicas(2));
   }
 
   private ActorMesh<Query> start(String shape) {
@@ -112,7 +117,7 @@ class ReplicatedServiceTest {
   @Test
   @DisplayName("AM-11: a read has one result for each shard, and a key selects a shard")
   void resultsHaveTheShapeOfTheShards() {
-    ActorMesh<Query> index = start("replica=2,shard=3");
+    ActorMesh<Query> index = start("shard=3");
     int shard = Shape.of(3).rankOfKey("a");
     Set<Integer> asked = new HashSet<>();
 
@@ -124,18 +129,18 @@ class ReplicatedServiceTest {
           asked.addAll(ranks);
           return asked.size() == 6;
         });
-    assertThat(get(read(index.slice("replica", 1)).reduce(0, Integer::sum)).value())
-        .isEqualTo(3 + 4 + 5);
+    assertThat(get(read(index.replica(1)).reduce(0, Integer::sum)).value()).isEqualTo(3 + 4 + 5);
     assertThat(get(read(index.forKey("a")).one())).isIn(shard, shard + 3);
-    assertThat(get(index.forKey("a").ask(Integer.class, Query::new).gather()).successes())
-        .containsExactly(shard, shard + 3);
+    assertThat(get(index.forKey("a").ask(Integer.class, Query::new).gatherReplicas()))
+        .map(ReplicaReply::reply)
+        .containsExactly(new Reply.Value<>(shard), new Reply.Value<>(shard + 3));
   }
 
   @Test
   void askEachGetsTheNumbersOfTheShards() {
     Set<Integer> numbers = ConcurrentHashMap.newKeySet();
     Ask<Integer> each =
-        start("shard=3,replica=2")
+        start("shard=3")
             .askEach(
                 Integer.class,
                 (shard, replyTo) -> {
@@ -144,39 +149,40 @@ class ReplicatedServiceTest {
                 });
 
     assertThat(get(each.asReplicaRead().gather()).successes())
-        .map(rank -> rank / 2)
+        .map(rank -> rank % 3)
         .containsExactly(0, 1, 2);
     assertThat(numbers).containsOnly(0, 1, 2);
   }
 
   @Test
-  void aKeySelectsTheSameShardThroughTheServicesWorld() {
-    ActorMesh<Query> index = start("shard=3,replica=2");
+  void aKeySelectsTheSameShardThroughAHandleThatIsFoundByName() {
+    ActorMesh<Query> index = start("shard=3");
 
-    ActorMesh<Query> found =
-        get(mesh.mesh().world(new WorldId("index"))).actors("index", Query.class);
+    ActorMesh<Query> found = get(Mesh.get(mesh.join()).service("index", Query.class));
 
     assertThat(found.forKey("a").slice()).isEqualTo(index.forKey("a").slice());
-    assertThatThrownBy(() -> read(found)).hasMessageContaining("Mesh.service");
+    assertThatThrownBy(
+            () -> get(mesh.mesh().world(new WorldId("index"))).actors("index", Query.class))
+        .hasMessageContaining("mesh.service(name, messages)");
   }
 
   @Test
   void aFlowByKeyReachesAllReplicas() {
-    ActorMesh<Query> index = start("shard=3,replica=2");
+    ActorMesh<Query> index = start("shard=3");
     int shard = Shape.of(3).rankOfKey("a");
     onQuery = rank -> steps.add("query " + rank);
 
     var flow = index.flow(1, (String key) -> index.forKey(key).ask(Integer.class, Query::new));
 
     assertThat(get(Source.single("a").via(flow).runWith(Sink.head(), first)).values())
-        .containsExactly(2 * shard, 2 * shard + 1);
-    assertThat(steps).containsExactlyInAnyOrder("query " + 2 * shard, "query " + (2 * shard + 1));
+        .containsExactly(shard);
+    assertThat(steps).containsExactlyInAnyOrder("query " + shard, "query " + (shard + 3));
   }
 
   @Test
   @DisplayName("AM-11: another replica answers for one that hangs or throws")
   void anotherReplicaAnswers() {
-    ActorMesh<Query> index = start("replica=2");
+    ActorMesh<Query> index = start("shard=1");
     AtomicBoolean isFirst = new AtomicBoolean(true);
     onQuery =
         rank -> {
@@ -196,12 +202,22 @@ class ReplicatedServiceTest {
   @Test
   void aReadWaitsForTheFirstReplicaThatHasLoaded() {
     CompletableFuture<String> never = new CompletableFuture<>();
-    Preparation<String> load =
-        Preparation.of(at -> (at.rank() == 1 ? gate : never).get(), Duration.ZERO);
-    ActorMesh<Query> index =
-        onTwoNodes(
+    Function<CompletableFuture<String>, ServiceSpec<Query>> loading =
+        data ->
             ServiceSpec.of(
-                "index", "replica=2", Query.class, load, (at, value) -> member(at.rank())));
+                    "index",
+                    "shard=1",
+                    Query.class,
+                    Preparation.of(_ -> data.get(), Duration.ZERO),
+                    (spawn, _) -> member(spawn))
+                .withReplicas(2);
+    ActorMesh<Query> index = Mesh.get(first).service(loading.apply(never));
+    Waiting.until(
+        "the load of replica 0",
+        () ->
+            get(index.status()).service().stream()
+                .anyMatch(it -> it.shards().getFirst().replicas().getFirst().node().isPresent()));
+    Mesh.get(mesh.join()).service(loading.apply(gate));
     CompletableFuture<Integer> early = read(index).one();
 
     gate.complete("");
@@ -213,15 +229,14 @@ class ReplicatedServiceTest {
   @Test
   @DisplayName("SA-35: a node that leaves keeps its last replica until another one serves")
   void aLeavingNodeWaitsForAReplica() {
-    get(read(Mesh.get(first).service(spec("replica=2", rank -> {}).withReplicas("replica"))).one());
+    get(read(Mesh.get(first).service(spec("shard=1", rank -> {}).withReplicas(2))).one());
     ActorSystem<?> second = mesh.join();
     Work slowStart =
         rank -> {
           steps.add("start");
           gate.get();
         };
-    ActorMesh<Query> index =
-        Mesh.get(second).service(spec("replica=2", slowStart).withReplicas("replica"));
+    ActorMesh<Query> index = Mesh.get(second).service(spec("shard=1", slowStart).withReplicas(2));
     Waiting.until("the second replica", () -> steps.contains("start"));
 
     CompletableFuture<?> left =
@@ -242,20 +257,18 @@ class ReplicatedServiceTest {
 
   @Test
   void mistakesAreRefused() {
-    ServiceSpec<Query> plain = spec("shard=3,replica=2", rank -> {});
-    assertThatThrownBy(() -> plain.withReplicas("copy")).hasMessageContainingAll("index", "copy");
-    ActorMesh<Query> index = start("shard=3,replica=2");
-    assertThatThrownBy(() -> Mesh.get(first).service(plain)).hasMessageContaining("replicas");
+    ActorMesh<Query> index = start("shard=3");
+    ServiceSpec<Query> larger = spec("shard=4", rank -> {}).withReplicas(2);
+    assertThatThrownBy(() -> Mesh.get(first).service(larger)).hasMessageContaining("shard=3");
     assertThatThrownBy(read(index)::one).hasMessageContaining("forKey");
-    assertThatThrownBy(index.forKey("a").ask(Integer.class, Query::new)::one)
-        .hasMessageContaining("asReplicaRead");
+    assertThatThrownBy(read(index)::gatherReplicas).hasMessageContaining("asReplicaRead");
+    assertThatThrownBy(() -> index.sliceByLabel("zone", "a")).hasMessageContaining("replicas");
 
-    ActorMesh<Query> withoutReplicas = Mesh.get(mesh.join()).service(plain);
+    ActorMesh<Query> ofOtherShape = Mesh.get(mesh.join()).service(larger);
 
-    assertThatThrownBy(() -> read(withoutReplicas)).hasMessageContaining("withReplicas");
-    assertThat(get(withoutReplicas.ask(Integer.class, Query::new).gather()).failures())
-        .hasSize(6)
-        .allMatch(failure -> failure.contains("replicas"));
+    assertThat(get(ofOtherShape.ask(Integer.class, Query::new).gather()).failures())
+        .hasSize(4)
+        .allMatch(failure -> failure.contains("the service runs with shard=3"));
   }
 
   @Test

@@ -22,8 +22,8 @@ final class SizedIndex {
   private SizedIndex() {}
 
   static ServiceSpec<Command> spec(Preparation<Shard> load) {
-    return ServiceSpec.of("index", "shard=6,replica=2", Command.class, load, SizedIndex::member)
-        .withReplicas("replica")
+    return ServiceSpec.of("index", "shard=6", Command.class, load, SizedIndex::member)
+        .withReplicas(2)
         .withMemoryPerRank(10L << 30); // 10 GiB
   }
 

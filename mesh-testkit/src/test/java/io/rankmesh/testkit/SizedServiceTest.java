@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -62,7 +63,7 @@ class SizedServiceTest {
                 throw new IOException("connection reset");
               }
               excess.accumulateAndGet(used.addAndGet(10) - gibibytes, Math::max);
-              return new Shard(at.without("replica").rank(), () -> used.addAndGet(-10));
+              return new Shard(at.rank(), () -> used.addAndGet(-10));
             },
             FOR_EVER);
     return new Node(system, Mesh.get(system).service(SizedIndex.spec(load)));
@@ -105,7 +106,12 @@ class SizedServiceTest {
     assertThat(isShardDown).isFalse();
     assertThat(readAllShards(first)).containsExactly(0, 1, 2, 3, 4, 5);
     assertThat(
-            get(index.ask(Integer.class, Command::new).withTimeout(FOR_EVER).gather()).failures())
+            get(index.ask(Integer.class, Command::new).withTimeout(FOR_EVER).gather()).successes())
+        .containsExactly(0, 1, 2, 3, 4, 5);
+    assertThat(
+            IntStream.of(0, 1)
+                .mapToObj(replica -> index.replica(replica).ask(Integer.class, Command::new))
+                .flatMap(ask -> get(ask.withTimeout(FOR_EVER).gather()).failures().stream()))
         .hasSize(4)
         .allMatch(failure -> failure.contains("mesh.host.service-memory"));
 
@@ -153,7 +159,7 @@ class SizedServiceTest {
 
     assertThatThrownBy(() ->
             get(small.index.at(0).ask(Integer.class, Command::new).withTimeout(FOR_EVER).one()))
-        .hasMessageContaining("whole capacity");
+        .hasMessageContaining("larger than");
     assertThat(await(small, ShardHealth.DOWN).nodes())
         .singleElement()
         .satisfies(node -> assertThat(node.whyNotReady()).contains(WaitReason.TOO_LARGE));

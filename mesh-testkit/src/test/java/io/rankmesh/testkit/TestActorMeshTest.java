@@ -126,12 +126,12 @@ class TestActorMeshTest {
   @Test
   void aReadAvoidsAMissingReplica() {
     TestActorMesh<Count> index =
-        TestActorMesh.ofProbes(kit, "shard=1,replica=2", "replica", Count.class);
-    index.kill(0);
+        TestActorMesh.ofProbes(kit, "shard=1", /* replicas= */ 2, Count.class);
+    index.kill(/* shard= */ 0, /* replica= */ 0);
 
     CompletableFuture<Integer> read =
         index.handle().ask(Integer.class, to -> new Count("pear", to)).asReplicaRead().one();
-    index.probe(1).receiveMessage().replyTo().tell(5);
+    index.probe(/* shard= */ 0, /* replica= */ 1).receiveMessage().replyTo().tell(5);
 
     assertThat(get(read)).isEqualTo(5);
   }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
@@ -79,7 +80,8 @@ class RunningRanksTest {
             false,
             Duration.ZERO,
             Map.of(),
-            true);
+            true,
+            /* replicas= */ Optional.empty());
     WorldScript script = new WorldScript(stopping);
     RunningRanks goal = new RunningRanks(Ranks.ALL, Instant.EPOCH);
 

@@ -298,7 +298,8 @@ class WorldCacheTest {
             false,
             Duration.ZERO,
             Map.of(),
-            false);
+            false,
+            /* replicas= */ Optional.empty());
     SystemSnapshot now =
         new SystemSnapshot(
             List.of(),
@@ -366,7 +367,8 @@ class WorldCacheTest {
             false,
             Duration.ZERO,
             Map.of(),
-            false);
+            false,
+            /* replicas= */ Optional.empty());
     return new SystemSnapshot(List.of(train), List.of(), "run", 1);
   }
 }

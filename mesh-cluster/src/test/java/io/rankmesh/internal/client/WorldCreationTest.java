@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
@@ -84,7 +85,8 @@ class WorldCreationTest {
             world.recovery() instanceof Recovery.Respawn,
             Duration.ZERO,
             Map.of(),
-            false));
+            false,
+            /* replicas= */ Optional.empty()));
   }
 
   private void accept() {

@@ -4,10 +4,13 @@ import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.ask.Fanout;
 import io.rankmesh.internal.ask.ReplySink;
-import io.rankmesh.internal.protocol.service.ServiceLayout;
+import io.rankmesh.internal.messaging.Directory;
+import io.rankmesh.internal.messaging.Receivers;
+import io.rankmesh.internal.messaging.ReplicaGroups;
 import io.rankmesh.internal.service.core.ReplicaSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
+import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -115,11 +118,13 @@ final class SimulatedShard {
 
     private Read(Kind kind) {
       this.kind = kind;
-      Shape shape = Shape.parse("replica=" + members.size());
       read =
           new ReplicaRead<>(
-              Slice.all(shape),
-              new ServiceLayout(shape, Optional.of("replica")),
+              Receivers.of(
+                  _ -> new Directory.Location.ComingBack(/* hasHost= */ true),
+                  new WorldId("index"),
+                  Slice.all(Shape.of(1)),
+                  new ReplicaGroups(/* count= */ 1, _ -> IntStream.range(0, members.size()))),
               rank -> replicas,
               rank ->
                   Optional.of(members.get(rank))

@@ -122,6 +122,7 @@ public final class Records {
         FailureGroup.of(
             List.of(RankFailure.ofProc(world.proc(2), new ProcHealth.Expired(), NOW, "node", 7))),
         List.of(new WorldRecord.Absence(11, RankSet.range(2, 3), NOW)),
+        /* replicas= */ Optional.empty(),
         Optional.of(NOW.plusSeconds(30)),
         Optional.of(
             new WorldRecord.Ending(
@@ -177,6 +178,7 @@ public final class Records {
         List.of(),
         List.of(),
         List.of(),
+        /* replicas= */ Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

@@ -12,6 +12,7 @@ import io.rankmesh.service.WaitReason;
 import io.rankmesh.testing.Documentation;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -20,9 +21,14 @@ class ServiceTextTest {
   private static final ServiceNode B = node(2, "b", Optional.empty());
   private static final List<Shard> SHARDS =
       List.of(
-          new Shard(0, ShardHealth.COMPLETE, List.of(serving(0, A), serving(1, B))),
-          new Shard(1, ShardHealth.UNDER_REPLICATED, List.of(serving(2, A), withoutRoom(3))),
-          new Shard(2, ShardHealth.UNDER_REPLICATED, List.of(withoutRoom(4), serving(5, B))));
+          shard(0, ShardHealth.COMPLETE, serving(0, A), serving(3, B)),
+          shard(1, ShardHealth.UNDER_REPLICATED, serving(1, A), withoutRoom(4)),
+          shard(2, ShardHealth.UNDER_REPLICATED, serving(2, B), withoutRoom(5)));
+
+  private static Shard shard(int index, ShardHealth health, Replica... replicas) {
+    return new Shard(
+        index, health, /* wantedReplicas= */ 2, /* isOverridden= */ false, List.of(replicas));
+  }
 
   private static ServiceNode node(int number, String zone, Optional<WaitReason> whyNotReady) {
     return new ServiceNode(
@@ -30,6 +36,7 @@ class ServiceTextTest {
         Optional.of(zone),
         "1.0.0",
         10L << 30,
+        /* declaredReplicas= */ Optional.of(6),
         24L << 30,
         20L << 30,
         whyNotReady);
@@ -37,11 +44,12 @@ class ServiceTextTest {
 
   private static Replica serving(int rank, ServiceNode on) {
     return new Replica(
-        rank, MemberState.SERVING, Optional.of(on.node()), on.zone(), Optional.empty());
+        rank / 3, rank, MemberState.SERVING, Optional.of(on.node()), on.zone(), Optional.empty());
   }
 
   private static Replica withoutRoom(int rank) {
     return new Replica(
+        rank / 3,
         rank,
         MemberState.MISSING,
         Optional.empty(),
@@ -63,5 +71,23 @@ class ServiceTextTest {
 
     assertThat(ServiceText.of(new ServiceStatus(SHARDS, List.of(stalled))))
         .contains(WaitReason.FAILED_START.explanation(Optional.empty()));
+  }
+
+  @Test
+  void namesTheShardsWhoseNumbersAreSet() {
+    List<Shard> shards =
+        IntStream.range(0, 4)
+            .mapToObj(index ->
+                new Shard(
+                    index,
+                    ShardHealth.DOWN,
+                    /* wantedReplicas= */ index == 3 ? 1 : 4,
+                    /* isOverridden= */ index > 0,
+                    List.of()))
+            .toList();
+
+    assertThat(ServiceText.of(new ServiceStatus(shards, List.of(A))))
+        .contains("shard 3: set to 1 replica,", "shards 1-2: set to 4 replicas,")
+        .doesNotContain("shard 0");
   }
 }

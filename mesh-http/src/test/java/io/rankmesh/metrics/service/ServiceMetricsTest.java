@@ -29,7 +29,6 @@ import io.rankmesh.testkit.TestActorMesh;
 import io.rankmesh.testkit.TestMesh;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -134,17 +133,17 @@ class ServiceMetricsTest {
     ServiceSpec<Query> spec =
         ServiceSpec.of(
             "index",
-            "replica=2,shard=1",
+            "shard=1",
             Query.class,
             spawn ->
                 Behaviors.receiveMessage(query -> {
                   if (isFirst.getAndSet(false)) {
                     throw new IllegalStateException("corrupt");
                   }
-                  query.replyTo().tell(StatusReply.success("" + spawn.rank()));
+                  query.replyTo().tell(StatusReply.success("" + spawn.replica()));
                   return Behaviors.same();
                 }));
-    ActorMesh<Query> index = TestActorMesh.of(kit, spec.withReplicas("replica")).handle();
+    ActorMesh<Query> index = TestActorMesh.of(kit, spec.withReplicas(2)).handle();
 
     String failed = get(query(index).asReplicaRead().one()).equals("0") ? "1" : "0";
 
@@ -180,9 +179,11 @@ class ServiceMetricsTest {
   void countsShardsByTheirHealth() {
     observe(kit.system());
     TestActorMesh<Query> index =
-        TestActorMesh.ofProbes(kit, "shard=4,replica=2", "replica", Query.class);
+        TestActorMesh.ofProbes(kit, "shard=4", /* replicas= */ 2, Query.class);
 
-    List.of(0, 1, 2, 5).forEach(index::kill);
+    index.kill(/* shard= */ 0);
+    index.kill(/* shard= */ 1, /* replica= */ 0);
+    index.kill(/* shard= */ 2, /* replica= */ 1);
 
     assertThat(gauge("shards", "health", "DOWN")).isEqualTo(1);
     assertThat(gauge("shards", "health", "UNDER_REPLICATED")).isEqualTo(2);

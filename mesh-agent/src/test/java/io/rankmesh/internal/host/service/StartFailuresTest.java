@@ -26,7 +26,7 @@ class StartFailuresTest {
     assertThat(failures.isBackingOff(2, at(59))).isFalse();
     assertThat(failures.isBackingOff(1, at(60))).isFalse();
 
-    failures.started(0);
+    failures.started(rank -> rank == 0);
     failures.failed(0, "disk full", Cause.MEMBER, at(60));
 
     assertThat(failures.report(at(179)).isBackingOff()).isTrue();
@@ -38,7 +38,7 @@ class StartFailuresTest {
     failures.failed(0, "no database", Cause.LOAD, at(0));
     failures.failed(1, "no database", Cause.LOAD, at(0));
 
-    failures.started(0);
+    failures.started(rank -> rank == 0);
     assertThat(failures.report(at(1)).ranks()).containsExactly(1);
     failures.recovered();
     assertThat(failures.report(at(1))).isEqualTo(ServiceReport.FailedStarts.NONE);
@@ -57,7 +57,7 @@ class StartFailuresTest {
     }
     assertThat(seconds).containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 60L, 60L);
 
-    failures.started(0);
+    failures.started(rank -> rank == 0);
     failures.failed(0, "connection reset", Cause.LOAD, now);
     assertThat(failures.backoffLeft(now)).contains(Duration.ofSeconds(1));
   }

@@ -12,20 +12,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ServiceLayoutTest {
   @ParameterizedTest
-  @ValueSource(strings = {"r=3", "a=4,r=2", "r=2,a=3", "a=2,r=3,b=4,c=2", "a=2,r=1"})
+  @ValueSource(strings = {"a=1", "a=4", "a=2,b=4,c=2"})
   void aMemberFindsTheSameShardAsItsCallers(String dimensions) {
-    Shape shape = Shape.parse(dimensions);
-    ServiceLayout layout = new ServiceLayout(shape, Optional.of("r"));
+    ServiceLayout layout = ServiceLayout.of(Shape.parse(dimensions));
+    ShardMap map = ShardMap.of(layout, Optional.of(PerShard.all(3)));
 
-    for (int rank = 0; rank < shape.size(); rank++) {
-      Point shard = shape.point(rank).without("r");
-      assertThat(layout.shards().point(layout.shardOf(rank))).isEqualTo(shard);
-      assertThat(layout.ranksOf(shard.rank()))
-          .hasSize(shape.size() / shard.shape().size())
-          .element(shape.point(rank).coordinate("r"))
+    for (int rank = 0; rank < map.size(); rank++) {
+      Point inWorld = map.worldShape().point(rank);
+      Point shard = inWorld.without("replica");
+      assertThat(layout.shape().point(layout.shardOf(rank))).isEqualTo(shard);
+      assertThat(map.ranksOf(shard.rank()))
+          .hasSize(3)
+          .element(inWorld.coordinate("replica"))
           .isEqualTo(rank);
     }
-    assertThat(ServiceLayout.of(shape, layout.labels())).isEqualTo(layout);
+    assertThat(ServiceLayout.of(map.worldShape(), map.worldLabels())).isEqualTo(layout);
   }
 
   @Test
@@ -38,9 +39,9 @@ class ServiceLayoutTest {
 
   @Test
   void withoutReplicasEachRankIsAShard() {
-    ServiceLayout layout = new ServiceLayout(Shape.parse("a=2,b=3"), Optional.empty());
+    ServiceLayout layout = ServiceLayout.of(Shape.parse("a=2,b=3"));
 
     assertThat(layout.shardOf(4)).isEqualTo(4);
-    assertThat(layout.ranksOf(4)).containsExactly(4);
+    assertThat(ShardMap.of(layout, Optional.empty()).ranksOf(4)).containsExactly(4);
   }
 }
