@@ -99,8 +99,10 @@ public final class EffectRunner {
               find, reply -> new HostMessage.FindPort(epoch, find.world(), reply));
       case Effect.PlanServices plan ->
           setup.transport().send(host(plan.host()), plan.toMessage(epoch));
+      case Effect.LogService log when log.level() == System.Logger.Level.ERROR ->
+          context.getLog().error("service {}: {}", log.world(), log.text());
       case Effect.LogService log ->
-          context.getLog().atLevel(log.level()).log("service {}: {}", log.world(), log.text());
+          context.getLog().info("service {}: {}", log.world(), log.text());
       case Effect.LogMove move ->
           context
               .getLog()

@@ -11,6 +11,7 @@ import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.internal.protocol.service.ShardMap;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.topology.RankSet;
+import java.lang.System.Logger.Level;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.Set;
@@ -21,7 +22,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.slf4j.event.Level;
 
 /**
  * Keeps the {@link ReplicaTable} of one service. It decides how many replicas each shard should

@@ -30,6 +30,7 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldUid;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -46,7 +47,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.slf4j.event.Level;
 
 /**
  * Creates a world for each service that hosts declare, and tells these hosts what to prepare, what

@@ -24,13 +24,13 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldRef;
 import io.rankmesh.topology.WorldUid;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.slf4j.event.Level;
 
 /** An action that the core has decided on; {@code EffectRunner} runs it. */
 public sealed interface Effect {
