@@ -248,7 +248,7 @@ public final class Ask<R> {
           new ReplicaRead<>(
               receivers, service::replicasOf, service::servingNode, service::isFailing, sink);
       return send(receivers, caller, read, read, telemetry);
-    } else if (receivers.groups().orElseThrow().areSingle()) {
+    } else if (!receivers.hasReplicas()) {
       return send(receivers, caller, Fanout.ALL, sink, telemetry);
     }
     ReplicaBroadcast<R, T> broadcast = ReplicaBroadcast.byShard(receivers, sink);
@@ -266,8 +266,8 @@ public final class Ask<R> {
         caller.wrap(Callbacks.threads()),
         new Gather.Request<>(
             receivers,
-            receivers.groups().isPresent()
-                ? messages.byGroup(receivers.groups().get()::groupOf)
+            receivers.hasReplicas()
+                ? messages.byGroup(receivers.groups().orElseThrow()::groupOf)
                 : messages,
             timeout,
             idleTimeout.orElse(timeout),

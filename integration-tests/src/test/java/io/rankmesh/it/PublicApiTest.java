@@ -161,6 +161,7 @@ class PublicApiTest {
     String components =
         type.isRecord()
             ? Stream.of(type.getRecordComponents())
+                .filter(it -> !javaClass.getMethod(it.getName()).isAnnotatedWith(InternalApi.class))
                 .map(component -> name(component.getGenericType()) + " " + component.getName())
                 .collect(joining(", ", "(", ")"))
             : "";

@@ -5,8 +5,10 @@ import static io.rankmesh.it.ApplicationThreadsTest.ask;
 import static io.rankmesh.testing.Waiting.get;
 import static java.util.Comparator.comparing;
 
+import akka.actor.typed.javadsl.Behaviors;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
+import io.rankmesh.ActorMesh;
 import io.rankmesh.Ask;
 import io.rankmesh.Mesh;
 import io.rankmesh.OwnedActorMesh;
@@ -60,6 +62,7 @@ final class PublicMethods {
   private final Mesh mesh;
   private final World program;
   private final Ping ping;
+  private final ActorMesh<Ping> service;
 
   /** The receivers and arguments of the methods. The first instance of a type is used. */
   private final List<Object> samples;
@@ -80,6 +83,7 @@ final class PublicMethods {
     this.mesh = mesh;
     this.program = program;
     this.ping = ApplicationThreadsTest.ping(mesh.system().deadLetters());
+    this.service = mesh.service("served", "shard=1", Ping.class, _ -> Behaviors.ignore());
     this.samples =
         List.of(
             ping,
@@ -143,7 +147,7 @@ final class PublicMethods {
   CompletionStage<?> call(Method method) throws ReflectiveOperationException {
     Object result =
         method.invoke(
-            Modifier.isStatic(method.getModifiers()) ? null : sample(method.getDeclaringClass()),
+            Modifier.isStatic(method.getModifiers()) ? null : receiver(method),
             Stream.of(method.getParameters()).map(this::argument).toArray());
     return (CompletionStage<?>)
         (result instanceof Sink
@@ -151,9 +155,18 @@ final class PublicMethods {
             : result);
   }
 
+  private Object receiver(Method method) {
+    return name(method).equals("Ask.gatherReplicas")
+        ? ask(service).withTimeout(Duration.ofMillis(1))
+        : sample(method.getDeclaringClass());
+  }
+
   private Object argument(Parameter parameter) {
     return switch (parameter.getName() + ":" + parameter.getType().getSimpleName()) {
-      case "name:String" -> "sample" + names++;
+      case "name:String" ->
+          name(parameter.getDeclaringExecutable()).equals("Mesh.service")
+              ? service.name()
+              : "sample" + names++;
       case "spec:WorldSpec" -> WorldSpec.named("world" + names++).withLocalProcs();
       case "params:Object" -> "";
       case "source:String" -> "config:nothing";

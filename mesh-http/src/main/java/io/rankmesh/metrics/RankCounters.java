@@ -55,6 +55,7 @@ final class RankCounters {
         case WorldEvent.ProcLost lost ->
             cause(lost.health()).ifPresent(cause -> onExit(lost.proc(), cause));
         case WorldEvent.ProcCompleted completed -> onExit(completed.proc(), COMPLETED);
+        case WorldEvent.ProcRemoved removed -> exited.remove(removed.proc());
         case WorldEvent.ProcJoined joined when exited.remove(joined.proc()) != null ->
             counters.merge(restarts(), 1.0, Double::sum);
         default -> {}

@@ -3,6 +3,7 @@ package io.rankmesh.admin;
 import akka.actor.DeadLetterSuppression;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.internal.protocol.Since;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
@@ -66,8 +67,8 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
 
   /**
    * A rank does not respond. This is not a loss: it may still be running, and {@link
-   * ProcReachable}, {@link ProcLost} or {@link ProcCompleted} follows, unless its world is stopped
-   * or evicted first.
+   * ProcReachable}, {@link ProcLost}, {@link ProcCompleted} or {@link ProcRemoved} follows, unless
+   * its world is stopped or evicted first.
    */
   @JsonTypeName("event.proc-unreachable")
   record ProcUnreachable(ProcId proc, ProcHealth health) implements Change {
@@ -121,6 +122,24 @@ public sealed interface WorldEvent extends MeshSerializable, DeadLetterSuppressi
     @Override
     public String toString() {
       return "proc " + proc + " has completed";
+    }
+  }
+
+  /**
+   * A shard of a service has given up a replica, so the world no longer has that rank. This is not
+   * a failure. It follows the stop of the rank's proc, if there was one.
+   */
+  @JsonTypeName("event.proc-removed")
+  @Since(1)
+  record ProcRemoved(ProcId proc) implements Change {
+    @Override
+    public WorldId world() {
+      return proc.world();
+    }
+
+    @Override
+    public String toString() {
+      return "proc " + proc + " was given up by its shard";
     }
   }
 

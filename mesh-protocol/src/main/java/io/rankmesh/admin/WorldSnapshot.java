@@ -7,6 +7,7 @@ import io.rankmesh.internal.protocol.service.ReplicaTable;
 import io.rankmesh.service.ServiceNode;
 import io.rankmesh.service.ServiceStatus;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldRef;
@@ -125,6 +126,16 @@ public record WorldSnapshot(
     return shape.isKnown()
         ? OptionalInt.of(replicas.map(table -> table.ranks().size()).orElse(shape.size()))
         : OptionalInt.empty();
+  }
+
+  /**
+   * Returns the ranks that the world has; none if its shape is unknown.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public RankSet ranks() {
+    return replicas.map(ReplicaTable::ranks).orElseGet(() -> RankSet.range(0, size().orElse(0)));
   }
 
   public WorldRef ref() {

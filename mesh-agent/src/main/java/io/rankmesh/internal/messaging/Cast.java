@@ -157,16 +157,16 @@ public final class Cast {
   private int[] awaited() {
     int[] all = receivers.positions();
     int[] awaited =
-        receivers.groups().isEmpty()
-            ? all
-            : IntStream.of(all).filter(position -> !receivers.isDispensable(position)).toArray();
+        receivers.hasReplicas()
+            ? IntStream.of(all).filter(position -> !receivers.isDispensable(position)).toArray()
+            : all;
     return awaited.length == 0 ? all : awaited; // the state may change between two receivers
   }
 
   private void send(int[] awaited, Outgoing.Listener listener) {
     Labels trace = Trace.current().headers();
     Outgoing.Listener outcome =
-        receivers.groups().isEmpty() ? listener : new ToReplicas(receivers, listener);
+        receivers.hasReplicas() ? new ToReplicas(receivers, listener) : listener;
     send(awaited, Router.CLIENT, trace, Optional.empty(), outcome);
     if (awaited.length < receivers.size()) {
       int[] others =
@@ -233,7 +233,10 @@ public final class Cast {
             .post(receivers, located.locations(), positions, envelopes, this::bodyOn, onOtherNode);
     for (int i = 0; i < positions.length; i++) {
       if (receivers.isDispensable(positions[i])) {
-        receivers.directory().onDispensable(receipts.get(i), envelopes.get(i).size());
+        receivers
+            .directory()
+            .onDispensable(
+                receivers.ranks()[positions[i]], receipts.get(i), envelopes.get(i).size());
       }
     }
     return receipts;

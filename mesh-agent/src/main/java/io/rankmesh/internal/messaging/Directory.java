@@ -29,7 +29,7 @@ public interface Directory {
   }
 
   /** Notes a message for which nobody waits, so that the directory can limit their memory. */
-  default void onDispensable(Receipt message, long sizeBytes) {}
+  default void onDispensable(int rank, Receipt message, long sizeBytes) {}
 
   /** Requests the current locations from the control plane. Called while messages wait. */
   default void refresh() {}

@@ -107,16 +107,22 @@ public record Receivers(
     return slice.isPresent() ? slice.get().rankOf(rank) : Arrays.binarySearch(ranks, rank);
   }
 
+  /** Returns whether any shard has several receivers. */
+  public boolean hasReplicas() {
+    return groups.isPresent() && !groups.get().areSingle();
+  }
+
   /**
    * Returns whether the sender can do without the receiver at a position: it is a replica that is
    * not required now, and another receiver of its shard is.
    */
   public boolean isDispensable(int position) {
-    if (groups.isEmpty() || directory.isRequired(ranks[position])) {
+    if (!hasReplicas() || directory.isRequired(ranks[position])) {
       return false;
     }
-    int group = groups.get().groupOf(position);
-    return IntStream.range(groups.get().start(group), groups.get().end(group))
+    ReplicaGroups shards = groups.orElseThrow();
+    int group = shards.groupOf(position);
+    return IntStream.range(shards.start(group), shards.end(group))
         .anyMatch(other -> directory.isRequired(ranks[other]));
   }
 

@@ -64,7 +64,7 @@ public final class ReplicaGroups {
   }
 
   /** Returns whether each group has a single position. */
-  public boolean areSingle() {
+  boolean areSingle() {
     return ranks.length == count();
   }
 }

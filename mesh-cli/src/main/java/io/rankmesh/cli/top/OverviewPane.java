@@ -124,8 +124,7 @@ final class OverviewPane {
 
   /** Selects a rank by number. Returns false if the world does not have it. */
   boolean selectRank(int number) {
-    boolean exists =
-        world().flatMap(it -> it.world().size()).filter(size -> number < size).isPresent();
+    boolean exists = world().filter(it -> it.world().allRanks().contains(number)).isPresent();
     if (exists) {
       rank = Optional.of(number);
       hasSelected = true;

@@ -3,7 +3,6 @@ package io.rankmesh.cli.world;
 import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.internal.protocol.service.ShardMap;
 import io.rankmesh.internal.view.Words;
 import io.rankmesh.service.MemberState;
 import io.rankmesh.service.ServiceStatus;
@@ -31,7 +30,6 @@ record ScaleProgress(
         world.service().orElseThrow().shards().stream()
             .filter(shard -> selected.orElse(shard.index()) == shard.index())
             .toList();
-    ShardMap map = ShardMap.of(world);
     Map<Integer, String> held = held(world);
     List<String> obstacles = new ArrayList<>();
     boolean isUnderWay = false;
@@ -44,7 +42,7 @@ record ScaleProgress(
       int own = 0;
       int stuck = 0;
       for (ServiceStatus.Replica replica : shard.replicas()) {
-        if (replica.state() == MemberState.SERVING && !map.isOptional(replica.rank())) {
+        if (replica.state() == MemberState.SERVING) {
           own++;
         } else if (held.containsKey(replica.rank())) {
           stuck++;

@@ -20,6 +20,9 @@ public interface Fanout {
     return false;
   }
 
+  /** Notes that the service has other replicas now, or requires other ones. */
+  default void onReplicasChanged() {}
+
   /** Gives up the outstanding requests, because the caller has cancelled or thrown. */
   default void abort() {}
 

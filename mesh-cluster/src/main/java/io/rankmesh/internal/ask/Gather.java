@@ -296,6 +296,9 @@ public final class Gather<R, T> implements WorldWatch.Listener {
       enqueue(() -> state.explainLosses(change.after()));
     }
     change.ends().forEach(end -> enqueue(() -> checkProc(end.proc())));
+    if (change.changesShards()) {
+      enqueue(fanout::onReplicasChanged);
+    }
     change.after().end().ifPresent(this::onTerminated);
   }
 

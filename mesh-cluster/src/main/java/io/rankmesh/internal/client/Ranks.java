@@ -109,18 +109,27 @@ public record Ranks(List<Integer> chosen) {
   }
 
   /**
-   * Returns these ranks if the world has all of them.
+   * Returns these ranks, without those that fall into the gaps of a service's shape.
    *
-   * @throws MeshException if a rank does not exist; lists the existing ones
+   * @throws MeshException if a rank is outside the shape, or none exists; lists the existing ones
    */
   public Ranks requireAllIn(WorldSnapshot world) {
+    if (chosen.isEmpty() || !world.shape().isKnown()) {
+      return this;
+    }
+    List<Integer> existing = world.ranks().stream().filter(this::contains).boxed().toList();
     for (int rank : chosen) {
-      if (world.shape().isKnown() && !world.shape().contains(new Rank(rank))) {
+      if (existing.isEmpty() || !world.shape().contains(new Rank(rank))) {
         throw new MeshException(
-            "world %s: there is no rank %s; its ranks are 0 to %s"
-                .formatted(world.world(), rank, world.shape().size() - 1));
+            "world %s: there is no rank %s; %s".formatted(world.world(), rank, describeAll(world)));
       }
     }
-    return this;
+    return new Ranks(existing);
+  }
+
+  /** Says which ranks a world of a known shape has. */
+  public static String describeAll(WorldSnapshot world) {
+    RankSet all = world.ranks();
+    return "its ranks are " + (all.size() == all.end() ? "0 to " + (all.end() - 1) : all);
   }
 }

@@ -69,8 +69,8 @@ public record HostLookup(ControlPlaneClient client, ProcId proc) {
   }
 
   private String reason(WorldSnapshot world, Map<String, HostProcs> hosts) {
-    if (world.shape().isKnown() && !world.shape().contains(proc.rank())) {
-      return "its ranks are 0 to " + (world.shape().size() - 1);
+    if (world.shape().isKnown() && !world.ranks().contains(proc.rank().value())) {
+      return Ranks.describeAll(world);
     }
     List<PendingRanks> pending = pending(world);
     if (!pending.isEmpty()) {

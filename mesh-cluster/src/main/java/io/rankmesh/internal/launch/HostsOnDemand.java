@@ -93,7 +93,7 @@ final class HostsOnDemand {
   private static int hostsFor(WorldSnapshot world) {
     IntSummaryStatistics ranks =
         world.hosts().stream().map(HostInfo::ranks).mapToInt(RankSet::size).summaryStatistics();
-    long unplaced = world.shape().size() - ranks.getSum();
+    long unplaced = world.ranks().size() - ranks.getSum();
     int perHost = Math.max(1, ranks.getMax());
     return world.hosts().size() + (int) ((unplaced + perHost - 1) / perHost);
   }

@@ -70,6 +70,12 @@ final class MeshHistory {
     }
   }
 
+  /** Notes the shape of a service, which changes with its replicas. */
+  void reshape(WorldSnapshot service) {
+    Optional.ofNullable(existing.get(service.world()))
+        .ifPresent(recorded -> recorded.reshape(service.shape()));
+  }
+
   void recordLastState(Instant at, LastState last) {
     recording(at, last.state().world()).recordLastState(last);
   }

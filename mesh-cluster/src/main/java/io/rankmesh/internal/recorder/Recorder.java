@@ -13,6 +13,7 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.cache.WorldCache;
+import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.controlplane.LargeReplies;
 import io.rankmesh.internal.link.LinkTransport;
@@ -102,6 +103,9 @@ final class Recorder {
     List<WorldEvent.Change> changes = update.changes();
     if (!update.isFirst()) {
       changes.forEach(change -> history.record(now, change));
+      update.diffs().stream()
+          .filter(WorldDiff::changesShards)
+          .forEach(diff -> history.reshape(diff.after().summary()));
     }
     update.state().ifPresent(state -> history.observe(now, state.worlds()));
     if (changes.stream().anyMatch(WorldEvent.ProcJoined.class::isInstance)) {

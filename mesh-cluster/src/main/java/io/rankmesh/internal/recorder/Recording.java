@@ -53,6 +53,10 @@ final class Recording {
     return shape;
   }
 
+  void reshape(Shape next) {
+    shape = next;
+  }
+
   /** Returns whether ranks of the world may be running. */
   boolean isRunning() {
     return !status.isOver();

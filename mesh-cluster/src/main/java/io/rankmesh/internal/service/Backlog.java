@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * Limits the messages that wait for replicas that nobody waits for, such as new ones. Such a
@@ -17,28 +18,28 @@ final class Backlog {
   /** The memory of an open ask, apart from its message. */
   private static final long OVERHEAD_BYTES = 2048;
 
-  private record Entry(Receipt message, long bytes) {}
+  private record Entry(int rank, Receipt message, long bytes) {}
 
   private final Deque<Entry> entries = new ArrayDeque<>();
   private long bytes;
 
   /** Adds a message, and withdraws the oldest ones above the limit. */
-  void add(Receipt message, long sizeBytes) {
+  void add(int rank, Receipt message, long sizeBytes) {
     List<Receipt> oldest = new ArrayList<>();
     synchronized (this) {
       while (bytes > MAX_BYTES) {
         bytes -= entries.getFirst().bytes;
         oldest.add(entries.removeFirst().message);
       }
-      entries.add(new Entry(message, sizeBytes + OVERHEAD_BYTES));
+      entries.add(new Entry(rank, message, sizeBytes + OVERHEAD_BYTES));
       bytes += entries.getLast().bytes;
     }
     oldest.forEach(Receipt::withdraw);
   }
 
-  /** Leaves the messages to their usual fate, because their replicas serve now. */
-  synchronized void forget() {
-    entries.clear();
-    bytes = 0;
+  /** Leaves the messages for all other ranks to their usual fate, because those serve by now. */
+  synchronized void retain(IntPredicate isOptional) {
+    entries.removeIf(entry -> !isOptional.test(entry.rank));
+    bytes = entries.stream().mapToLong(Entry::bytes).sum();
   }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,13 +94,22 @@ public final class ReplicaBroadcast<R, T> implements Fanout, ReplySink<R, T> {
 
   @Override
   public void onReply(int position, Reply<R> reply) {
-    int group = groups.groupOf(position);
-    if (decided.get(group)) {
-      return;
-    }
     results.set(
         position,
         new Result<>(receivers.ranks()[position], reply, receivers.isDispensable(position)));
+    review(groups.groupOf(position));
+  }
+
+  @Override
+  public void onReplicasChanged() {
+    IntStream.range(0, groups.count()).forEach(this::review);
+  }
+
+  /** Passes on the results of a shard, as soon as it can do without those that are missing. */
+  private void review(int group) {
+    if (decided.get(group)) {
+      return;
+    }
     List<Result<R>> all = new ArrayList<>();
     for (int other = groups.start(group); other < groups.end(group); other++) {
       Result<R> result = results.get(other);
@@ -109,8 +119,10 @@ public final class ReplicaBroadcast<R, T> implements Fanout, ReplySink<R, T> {
         return;
       }
     }
-    decided.set(group);
-    onShard.accept(group, all);
+    if (!all.isEmpty()) { // the replicas may change while this method runs
+      decided.set(group);
+      onShard.accept(group, all);
+    }
   }
 
   @Override

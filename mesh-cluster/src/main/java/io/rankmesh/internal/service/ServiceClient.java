@@ -46,6 +46,7 @@ import io.rankmesh.internal.protocol.service.PerShard;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.internal.protocol.service.ShardMap;
 import io.rankmesh.internal.service.core.ReplicaSet;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.telemetry.service.ObservedService;
 import io.rankmesh.internal.telemetry.service.ServiceObserver;
 import io.rankmesh.internal.telemetry.service.ServiceTelemetry;
@@ -264,6 +265,11 @@ public final class ServiceClient implements Directory, ObservedService {
     return shards.contains(rank) && !shards.isOptional(rank);
   }
 
+  @Override
+  public boolean isDispensable(int rank) {
+    return !isRequired(rank) && current().otherReplicas(rank).anyMatch(this::isRequired);
+  }
+
   /** Returns whether the service has a rank, as far as this node knows. */
   @Override
   public boolean hasRank(int rank) {
@@ -271,9 +277,9 @@ public final class ServiceClient implements Directory, ObservedService {
   }
 
   @Override
-  public void onDispensable(Receipt message, long sizeBytes) {
+  public void onDispensable(int rank, Receipt message, long sizeBytes) {
     if (watch.state().isCreated()) {
-      backlog.add(message, sizeBytes);
+      backlog.add(rank, message, sizeBytes);
     }
   }
 
@@ -349,11 +355,9 @@ public final class ServiceClient implements Directory, ObservedService {
     if (conflictWith(change.before()).isEmpty()) {
       conflictWith(change.after()).ifPresent(conflict -> LOG.error("{}", conflict));
     }
-    if (!change.before().shards().equals(change.after().shards())) {
+    if (change.changesShards()) {
       router.telemetry().of(id).forEach(ServiceObserver::onReplicasChanged);
-      if (current().table().filter(table -> !table.optional().isEmpty()).isEmpty()) {
-        backlog.forget();
-      }
+      backlog.retain(current()::isOptional);
     }
     // Tell the links the uid of each proc's node. If a node has restarted at the same
     // address, the link to it is still closed.
@@ -436,7 +440,10 @@ public final class ServiceClient implements Directory, ObservedService {
   @Override
   public String nameOf(ActorId member) {
     Optional<ProcInfo> proc = watch.state().rank(member.owner().rank().value()).proc();
-    return layout.nameOf(member.owner(), current().hasReplicas(), proc.map(ProcInfo::node));
+    return layout.nameOf(
+        member.owner(),
+        current().hasReplicas(),
+        proc.map(ProcInfo::node).map(Addresses::hostAndPort));
   }
 
   @Override

@@ -98,6 +98,9 @@ public record EventView(
     if (event instanceof WorldEvent.ProcCompleted completed) {
       return named(completed.proc());
     }
+    if (event instanceof WorldEvent.ProcRemoved removed) {
+      return named(removed.proc());
+    }
     if (event instanceof WorldEvent.ProcWarning warned) {
       ProcId proc = warned.proc();
       return description(

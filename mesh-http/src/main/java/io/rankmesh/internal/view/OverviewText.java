@@ -156,7 +156,7 @@ public final class OverviewText {
   /** Renders the state of a rank in one line, with its place in the shape and its process. */
   public static String rank(WorldOverview overview, int rank) {
     WorldSummary world = overview.world();
-    boolean hasPoint = world.shape().isKnown() && world.shape().dimensions().size() > 1;
+    boolean hasPoint = world.allRanks().contains(rank) && world.shape().dimensions().size() > 1;
     String state =
         overview.procs().stream()
             .filter(proc -> proc.rank() == rank)

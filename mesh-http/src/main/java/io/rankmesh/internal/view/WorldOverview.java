@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * A world in the {@link Overview}, with what needs attention.
@@ -114,7 +113,7 @@ public record WorldOverview(
     procs.stream()
         .filter(proc -> !proc.state().isHealthy())
         .forEach(proc -> ranks.add(proc.rank()));
-    IntStream.range(0, world.size().orElse(0)).forEach(ranks::add);
+    world.allRanks().stream().forEach(ranks::add);
     return List.copyOf(ranks);
   }
 }

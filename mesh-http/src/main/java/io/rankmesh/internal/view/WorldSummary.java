@@ -27,6 +27,7 @@ import java.util.Optional;
  * @param since when the world became UNHEALTHY
  * @param ranks the number of ranks in each state
  * @param lastStatus the status while the world existed
+ * @param allRanks those of a service may leave gaps in its shape
  */
 public record WorldSummary(
     WorldId name,
@@ -41,7 +42,8 @@ public record WorldSummary(
     List<Pending> pending,
     ProblemsView problems,
     @JsonUnwrapped Optional<Ending> ending,
-    @JsonIgnore WorldStatus lastStatus) {
+    @JsonIgnore WorldStatus lastStatus,
+    @JsonIgnore RankSet allRanks) {
 
   /** The worlds that exist. */
   public record All(List<WorldSummary> worlds) {
@@ -107,7 +109,8 @@ public record WorldSummary(
         world.pending().stream().map(Pending::of).toList(),
         ProblemsView.of(world),
         finished.map(Ending::of),
-        world.status());
+        world.status(),
+        world.ranks());
   }
 
   private static Map<RankCondition, Integer> counts(

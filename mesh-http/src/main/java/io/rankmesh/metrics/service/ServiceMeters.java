@@ -212,7 +212,9 @@ final class ServiceMeters implements ServiceObserver {
 
   @Override
   public void onExpired(int rank) {
-    rangeOf(rank).expired.increment();
+    if (!service.isDispensable(rank)) {
+      rangeOf(rank).expired.increment();
+    }
   }
 
   @Override

@@ -49,6 +49,8 @@ export function rankMap(world, preferred) {
   const scale = measure !== 'state' && scaleOf(measure, measures[measure]);
   const hosts = cellsByHost(world, scale);
   const all = hosts.flatMap(({cells}) => cells).sort((one, other) => one.rank - other.rank);
+  // The ranks of a service may have gaps.
+  const lastRank = Math.max(world.size - 1, all.at(-1)?.rank ?? 0);
   const isLarge =
     hosts.length > MAX_HOSTS || hosts.some(({cells}) => cells.length > MAX_HOST_CELLS);
   const notable = hosts
@@ -97,7 +99,7 @@ export function rankMap(world, preferred) {
         'label',
         {},
         'Rank ',
-        el('input', {type: 'number', name: 'rank', min: 0, max: world.size - 1, required: true}),
+        el('input', {type: 'number', name: 'rank', min: 0, max: lastRank, required: true}),
       ),
       el('button', {}, 'Show'),
     ),

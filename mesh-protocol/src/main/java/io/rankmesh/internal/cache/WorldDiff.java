@@ -13,6 +13,7 @@ import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Two successive states of a world. All events that describe a change of state are derived here,
@@ -30,11 +31,25 @@ public record WorldDiff(CachedWorld before, CachedWorld after, RankSet ranks) {
       events.add(new WorldEvent.Created(now.world(), now.uid(), now.shape()));
     }
     ranks.stream().forEach(rank -> addEvents(before.rank(rank), after.rank(rank), events));
+    removed().forEach(rank -> events.add(new WorldEvent.ProcRemoved(after.id().proc(rank))));
     if (after.end().isEmpty() || now.status().isOver()) {
       statusEvent(before.summary(), now).ifPresent(events::add);
     }
     after.end().ifPresent(cause -> events.add(endEvent(cause)));
     return events;
+  }
+
+  /** Returns whether the world is a service that has just become known, or has other replicas. */
+  public boolean changesShards() {
+    return !before.shards().equals(after.shards());
+  }
+
+  /** Returns the replicas that their shards have given up. */
+  private IntStream removed() {
+    return changesShards() && before.shards().isPresent() && after.shards().isPresent()
+        ? before.shards().get().ranks().stream()
+            .filter(rank -> !after.shards().get().contains(rank))
+        : IntStream.empty();
   }
 
   /** Returns the procs that have ended, including those that have completed. */

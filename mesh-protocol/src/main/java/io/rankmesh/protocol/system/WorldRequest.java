@@ -2,6 +2,7 @@ package io.rankmesh.protocol.system;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import akka.annotation.InternalApi;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
@@ -83,7 +84,12 @@ public record WorldRequest(
         creator);
   }
 
-  /** Returns the same request for a service whose replicas have changed. */
+  /**
+   * Returns the same request for a service whose replicas have changed.
+   *
+   * @hidden
+   */
+  @InternalApi
   public WorldRequest withShape(Shape otherShape, Labels otherLabels) {
     return new WorldRequest(
         uid,

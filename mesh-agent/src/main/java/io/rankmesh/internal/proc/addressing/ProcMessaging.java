@@ -34,6 +34,7 @@ import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.Keepalives;
 import io.rankmesh.internal.protocol.ReturnedMessage;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
+import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
@@ -264,7 +265,9 @@ public final class ProcMessaging implements LinkedProc {
   public String nameOf(ActorId actor) {
     return service
         .filter(declared -> actor.equals(setup.proc().actor(declared.id().name(), 0)))
-        .map(declared -> ServiceLayout.nameOf(declared, setup.proc(), Optional.of(setup.node())))
+        .map(declared ->
+            ServiceLayout.nameOf(
+                declared, setup.proc(), Optional.of(Addresses.hostAndPort(setup.node()))))
         .orElseGet(actor::toString);
   }
 

@@ -3,7 +3,6 @@ package io.rankmesh.internal.protocol.service;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.internal.settings.Addresses;
 import io.rankmesh.service.ServiceSpec;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
@@ -94,7 +93,7 @@ public record ServiceLayout(
    * Returns the name of a member in errors and logs, such as {@code index[3] (shard 1, replica 1,
    * node 10.0.0.7:25520)}. It begins with the rank, by which commands select the member.
    *
-   * @param node where the member runs; empty if it has no proc
+   * @param node the host and port where the member runs; empty if it has no proc
    */
   public String nameOf(ProcId proc, boolean hasReplicas, Optional<String> node) {
     int rank = proc.rank().value();
@@ -102,7 +101,7 @@ public record ServiceLayout(
         + " (shard "
         + shardOf(rank)
         + (hasReplicas ? ", replica " + replicaOf(rank) : "")
-        + node.map(address -> ", node " + Addresses.hostAndPort(address)).orElse("")
+        + node.map(address -> ", node " + address).orElse("")
         + ")";
   }
 

@@ -14,6 +14,9 @@ public interface ObservedService {
   /** Returns whether the service has a rank. Its shards may differ in their replicas. */
   boolean hasRank(int rank);
 
+  /** Returns whether no message waits for a replica, for example because it is new. */
+  boolean isDispensable(int rank);
+
   int countShards(ShardHealth health);
 
   MemberState state(int rank);
