@@ -58,6 +58,10 @@ final class Timeline {
     } else if (event instanceof WorldEvent.ProcCompleted completed) {
       BitSet rank = only(completed.proc().rank().value());
       entries.add(new Entry(Kind.WORLD, "ranks", now, now, rank, "completed"), CLOSE_MILLIS);
+    } else if (event instanceof WorldEvent.ProcRemoved removed) {
+      int rank = removed.proc().rank().value();
+      starts.remove(rank);
+      entries.add(new Entry(Kind.WORLD, "removed", now, now, only(rank), "given up"), CLOSE_MILLIS);
     } else if (event instanceof WorldEvent.Created created) {
       world(now, "created", "created with shape " + created.shape());
     } else if (isRecovering

@@ -72,6 +72,7 @@ public final class WorldHistory {
       }
       case WorldEvent.ProcLost lost -> changed(lost.proc().rank().value(), lost.health());
       case WorldEvent.ProcCompleted completed -> completed(completed.proc().rank().value());
+      case WorldEvent.ProcRemoved removed -> reset(removed.proc().rank().value());
       case WorldEvent.Live _ -> {
         isOver = false; // its name may have been reused during a gap in the events
       }
