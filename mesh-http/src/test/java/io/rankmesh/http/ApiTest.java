@@ -2,6 +2,7 @@ package io.rankmesh.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.typed.javadsl.Behaviors;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.InputFormat;
@@ -13,6 +14,7 @@ import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.internal.view.JsonWriter;
 import io.rankmesh.internal.view.WorldDetails;
+import io.rankmesh.service.ServiceSpec;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.TestMesh;
 import java.io.File;
@@ -148,6 +150,25 @@ class ApiTest extends HttpTest {
       assertThat(timeline.at("/series/memory/total")).anyMatch(total -> total.asLong() > 0);
       assertThat(json(get(path(world, "/usage"))).at("/measures/memory")).hasSize(2);
     });
+  }
+
+  @Test
+  void aServiceWithGapsRespondsAccordingToItsSchema() {
+    ServiceSpec<String> spec =
+        ServiceSpec.of("gaps", "shard=2", String.class, _ -> Behaviors.ignore())
+            .withReplicas(shard -> 1 + shard);
+    Mesh.get(mesh.nodes().getFirst()).service(spec);
+    Waiting.get(Mesh.get(mesh.system()).service("gaps", String.class));
+    Waiting.until("the service", () -> get("/api/v1/worlds/gaps/ranks/1").statusCode() == 200);
+    JsonNode api = json(get("/api/v1/openapi.json"));
+
+    HttpResponse<String> world = get("/api/v1/worlds/gaps");
+
+    assertValid(
+        api, content(api.get("paths").get("/api/v1/worlds/{world}").get("get"), "200"), world);
+    assertThat(json(world).get("size").asInt()).isEqualTo(3);
+    assertThat(json(world).at("/service/shards/1/replicas/1/rank").asInt()).isEqualTo(3);
+    assertThat(get("/api/v1/worlds/gaps/ranks/2").statusCode()).isEqualTo(404);
   }
 
   private static String path(World world, String rest) {

@@ -21,6 +21,8 @@ import io.rankmesh.Reply;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.internal.concurrent.Background;
+import io.rankmesh.internal.service.ServiceClient;
+import io.rankmesh.service.MemberState;
 import io.rankmesh.service.Preparation;
 import io.rankmesh.service.ServiceSpec;
 import io.rankmesh.testing.Documentation;
@@ -212,12 +214,10 @@ class ReplicatedServiceTest {
                     (spawn, _) -> member(spawn))
                 .withReplicas(2);
     ActorMesh<Query> index = Mesh.get(first).service(loading.apply(never));
-    Waiting.until(
-        "the load of replica 0",
-        () ->
-            get(index.status()).service().stream()
-                .anyMatch(it -> it.shards().getFirst().replicas().getFirst().node().isPresent()));
+    ServiceClient known = (ServiceClient) Mesh.get(first).serviceClient(loading.apply(never));
+    Waiting.until("the load of replica 0", () -> known.state(0) == MemberState.LOADING);
     Mesh.get(mesh.join()).service(loading.apply(gate));
+    Waiting.until("the load of replica 1", () -> known.state(1) == MemberState.LOADING);
     CompletableFuture<Integer> early = read(index).one();
 
     gate.complete("");

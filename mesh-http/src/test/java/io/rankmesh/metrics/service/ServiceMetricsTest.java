@@ -236,6 +236,32 @@ class ServiceMetricsTest {
   }
 
   @Test
+  @DisplayName("AM-12: a new replica gets its series, and one that is given up is not missing")
+  void followsTheReplicas() {
+    ServiceSpec<Query> spec =
+        ServiceSpec.of("index", "shard=2", Query.class, _ -> Behaviors.ignore()).withReplicas(1);
+    try (TestMesh mesh = TestMesh.start(2, "")) {
+      observe(mesh.system());
+      mesh.nodes().forEach(node -> Mesh.get(node).service(spec));
+      get(mesh.mesh().service("index", Query.class));
+
+      get(mesh.mesh().admin().setReplicasOfShard("index", /* shard= */ 1, /* replicas= */ 2));
+
+      Waiting.until("the new replica", () -> gauge("members", "state", "SERVING") == 3);
+      assertThat(gauge("members", "rank", "3", "state", "SERVING")).isEqualTo(1);
+      assertThat(gauge("members", "rank", "2")).isZero();
+
+      get(mesh.mesh().admin().resetReplicas("index"));
+
+      Waiting.untilAsserted(() -> {
+        assertThat(gauge("members")).isEqualTo(2);
+        assertThat(gauge("shards", "health", "COMPLETE")).isEqualTo(2);
+      });
+      assertThat(count("restarts")).isZero();
+    }
+  }
+
+  @Test
   void aRegistryThatThrowsHarmsNoService() {
     registry
         .config()
