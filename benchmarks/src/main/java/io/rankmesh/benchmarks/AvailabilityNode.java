@@ -91,8 +91,7 @@ public final class AvailabilityNode {
   static Map<String, Supplier<CompletionStage<?>>> declare(ActorSystem<?> system) {
     Mesh mesh = Mesh.get(system);
     ActorMesh<Command> replicated =
-        mesh.service(
-            prepared("replicated", "shard=" + SHARDS + ",replica=2").withReplicas("replica"));
+        mesh.service(prepared("replicated", "shard=" + SHARDS).withReplicas(2));
     ActorMesh<Command> plain = mesh.service(prepared("plain", "shard=" + SHARDS));
     ClusterSharding sharding = ClusterSharding.get(system);
     EntityTypeKey<Command> type = EntityTypeKey.create(Command.class, "sharded");

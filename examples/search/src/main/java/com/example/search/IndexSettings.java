@@ -7,7 +7,7 @@ import java.util.List;
 
 /** An entry of {@code search.indexes}, which application.conf explains. */
 record IndexSettings(
-    String name, int shards, Path directory, long shardSize, Duration returnTimeout) {
+    String name, int shards, int replicas, Path directory, long shardSize, Duration returnTimeout) {
 
   /**
    * Reads and checks all entries.
@@ -34,6 +34,7 @@ record IndexSettings(
     return new IndexSettings(
         index.getString("name"),
         index.getInt("shards"),
+        index.getInt("replicas"),
         Path.of(index.getString("directory"), index.getString("subdirectory")).normalize(),
         index.getBytes("shard-size"),
         index.getDuration("return-timeout"));

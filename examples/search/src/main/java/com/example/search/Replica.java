@@ -12,7 +12,6 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.service.Preparation;
 import io.rankmesh.service.ServiceSpec;
-import io.rankmesh.topology.Point;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -21,8 +20,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 
 /**
- * The actor on each rank. It searches one shard, and follows the changes to that shard in the
- * database. It never waits for the database, so searches go on while that is down.
+ * One replica of a shard. It searches that shard, and follows the changes to it in the database. It
+ * never waits for the database, so searches go on while that is down.
  */
 final class Replica {
   private static final int CORES = Runtime.getRuntime().availableProcessors();
@@ -62,21 +61,18 @@ final class Replica {
   }
 
   /**
-   * Declares two replicas of each shard. A replica whose node restarts waits for it, and opens its
-   * index again. One that moves builds a new index while the old one serves.
+   * Declares an index. A replica whose node restarts waits for it, and opens its index again.
+   * One that moves builds a new index while the old one serves.
    */
   static ServiceSpec<Command> service(Documents documents, IndexSettings settings) {
     ShardDirectories directories = new ShardDirectories(settings.directory(), settings.shards());
     Preparation<ShardIndex> load =
         Preparation.of(
-            at -> {
-              Point shard = at.without("replica");
-              return ShardIndex.load(documents, shard, directories.of(shard.rank()));
-            },
+            shard -> ShardIndex.load(documents, shard, directories.of(shard.rank())),
             Duration.ofMinutes(1));
-    String shape = "shard=" + settings.shards() + ",replica=2";
+    String shape = "shard=" + settings.shards();
     return ServiceSpec.of(settings.name(), shape, Command.class, load, Replica::create)
-        .withReplicas("replica")
+        .withReplicas(settings.replicas())
         .withMaxOngoingAsks(2 * CORES) // leaves room for refreshes beside the searches
         .withMemoryPerRank(settings.shardSize())
         .withLocalShards(directories)

@@ -17,6 +17,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Gathered;
 import io.rankmesh.MeshException;
+import io.rankmesh.ReplicaReply;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
@@ -146,6 +147,7 @@ final class Routes extends AllDirectives {
   /**
    * Stores a document, and then lets the replicas of its shard index it, so that the caller's next
    * search finds it. The write succeeds even if a replica is down, which reads it when it returns.
+   * It does not wait for a new replica that is loading, which catches up before it gets searches.
    */
   CompletableFuture<Stored> store(String id, String text) {
     return write(id, text)
@@ -157,18 +159,22 @@ final class Routes extends AllDirectives {
   private CompletableFuture<List<String>> refreshAll(String id) {
     CompletableFuture<List<String>> lagging = CompletableFuture.completedFuture(List.of());
     for (ActorMesh<Replica.Command> index : indexes) {
-      CompletableFuture<Gathered<Done>> replicas =
+      CompletableFuture<List<ReplicaReply<Done>>> replicas =
           index
               .forKey(id)
               .askWithStatus(Done.class, Replica.Refresh::new)
               .withTimeout(timeout)
-              .gather();
+              .gatherReplicas();
       lagging =
           lagging.thenCombine(
-              replicas,
-              (some, more) -> Stream.concat(some.stream(), more.failures().stream()).toList());
+              replicas, (some, more) -> Stream.concat(some.stream(), failures(more)).toList());
     }
     return lagging;
+  }
+
+  private static Stream<String> failures(List<ReplicaReply<Done>> replicas) {
+    return replicas.stream()
+        .flatMap(each -> each.reply().fold(_ -> Stream.empty(), Stream::of));
   }
 
   private CompletableFuture<Done> write(String id, String text) {

@@ -34,6 +34,13 @@ class IndexSettingsTest {
   }
 
   @Test
+  void anIndexMayHaveItsOwnNumberOfReplicas() {
+    var all = read(OLD, "{name = index6, shards = 6, subdirectory = six, replicas = 3}");
+
+    assertEquals(List.of(2, 3), all.stream().map(IndexSettings::replicas).toList());
+  }
+
+  @Test
   void twoIndexesShareNeitherANameNorADirectory() {
     assertRefused("of its own", OLD, "{name = index, shards = 6, subdirectory = six}");
     assertRefused("of its own", OLD, "{name = index6, shards = 6, subdirectory = \"\"}");

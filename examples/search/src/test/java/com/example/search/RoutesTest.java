@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import akka.Done;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpRequest;
@@ -18,7 +19,9 @@ import com.example.search.Replica.Refresh;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.zaxxer.hikari.HikariDataSource;
+import io.rankmesh.ActorMesh;
 import io.rankmesh.testkit.TestActorMesh;
+import io.rankmesh.testkit.TestMesh;
 import io.rankmesh.topology.Shape;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Searches and writes without a cluster: first on probes, and then on the real replicas. */
+/** Searches and writes, on probes and on the real replicas. */
 class RoutesTest {
   @TempDir Path disks;
   private final ActorTestKit kit = ActorTestKit.create();
@@ -74,23 +77,24 @@ class RoutesTest {
     return new IndexSettings(
         name,
         shards,
+        /* replicas= */ 2,
         disks.resolve(name + "-rank-" + rank),
         /* shardSize= */ 1 << 20,
         /* returnTimeout= */ Duration.ofMinutes(1));
   }
 
-  private static void answer(TestActorMesh<Command> index, int rank, Hit hit) {
-    Query query = index.probe(rank).expectMessageClass(Query.class);
+  private static void answer(TestActorMesh<Command> index, int shard, Hit hit) {
+    Query query = index.probe(shard).expectMessageClass(Query.class);
     query.replyTo().tell(StatusReply.success(new Hits(1, List.of(hit))));
   }
 
   private TestActorMesh<Command> probes() {
-    return TestActorMesh.ofProbes(kit, "shard=3,replica=1", "replica", Command.class);
+    return TestActorMesh.ofProbes(kit, "shard=3", /* replicas= */ 1, Command.class);
   }
 
-  private static void crash(TestActorMesh<Command> index, int rank) {
-    index.probe(rank).receiveMessage();
-    index.kill(rank);
+  private static void crash(TestActorMesh<Command> index, int shard) {
+    index.probe(shard).receiveMessage();
+    index.kill(shard);
   }
 
   private CompletableFuture<HttpResponse> send(TestActorMesh<Command> index, HttpRequest request)
@@ -135,7 +139,7 @@ class RoutesTest {
     TestActorMesh<Command> index = probes();
 
     var search = send(index, HttpRequest.GET("/search?q=pear&partial=true"));
-    List.of(0, 1, 2).forEach(rank -> crash(index, rank));
+    List.of(0, 1, 2).forEach(shard -> crash(index, shard));
 
     assertEquals(StatusCodes.SERVICE_UNAVAILABLE, search.join().status());
   }
@@ -149,6 +153,40 @@ class RoutesTest {
 
     assertEquals(StatusCodes.ACCEPTED, write.join().status());
     assertEquals(1, body(write.join()).get("lagging").size());
+  }
+
+  @Test
+  void aWriteNamesEachReplicaThatLags() {
+    var index = TestActorMesh.ofProbes(kit, "shard=1", /* replicas= */ 3, Command.class);
+
+    var write = routes(index).store("note", "a ripe pear");
+    List<StatusReply<Done>> replies =
+        List.of(StatusReply.ack(), StatusReply.error("full"), StatusReply.error("closed"));
+    for (int replica = 0; replica < replies.size(); replica++) {
+      Refresh refresh = index.probe(/* shard= */ 0, replica).expectMessageClass(Refresh.class);
+      refresh.replyTo().tell(replies.get(replica));
+    }
+
+    assertEquals(StatusCodes.ACCEPTED, write.join().status());
+    assertEquals(2, write.join().lagging().size());
+    assertTrue(write.join().lagging().getFirst().contains("replica 1"));
+    assertTrue(write.join().lagging().getLast().contains("replica 2"));
+  }
+
+  @Test
+  void aWriteDoesNotWaitForAReplicaThatHasNoPlace() {
+    try (TestMesh oneNode = TestMesh.start()) {
+      ActorMesh<Command> index =
+          oneNode
+              .mesh()
+              .service(Replica.service(documents, settingsOf(/* shards= */ 1, /* rank= */ 0)));
+      Routes routes =
+          new Routes(index, List.of(index), documents, Runnable::run, Duration.ofMinutes(1));
+      assertEquals(0, routes.search("pear", /* partial= */ false).join().total());
+
+      assertEquals(StatusCodes.OK, routes.store("note", "a ripe pear").join().status());
+      assertEquals(1, routes.search("pear", /* partial= */ false).join().total());
+    }
   }
 
   @Test
@@ -196,11 +234,12 @@ class RoutesTest {
     Routes routes = routes(index);
     List.of("a", "b", "c", "d", "e").forEach(id -> routes.store(id, "pear").join());
 
-    List.of(0, 2, 4).forEach(index::kill);
+    List<Integer> shards = List.of(0, 1, 2);
+    shards.forEach(shard -> index.kill(shard, /* replica= */ 0));
     assertEquals(5, routes.search("pear", /* partial= */ false).join().total());
 
-    List.of(0, 2, 4).forEach(index::restart); // they catch up from the database
-    List.of(1, 3, 5).forEach(index::kill);
+    shards.forEach(shard -> index.restart(shard, /* replica= */ 0)); // they catch up
+    shards.forEach(shard -> index.kill(shard, /* replica= */ 1));
     assertEquals(5, routes.search("pear", /* partial= */ false).join().total());
   }
 }
