@@ -27,7 +27,7 @@ groups:
           summary: Rank {{ $labels.rank }} of service {{ $labels.world }} fails {{ $value | humanizePercentage }} of its requests.
           description: >-
             Other replicas may hide that from callers. If they fail too, the cause is in the data of the shard, or in its requests.
-            Otherwise read the log of the rank's node.
+            Otherwise read the log of the rank's node. `mesh world show` gives the shard and the node of each rank.
 
       - alert: MeshServiceRankSlow
         expr: >-
@@ -41,6 +41,7 @@ groups:
           summary: Rank {{ $labels.rank }} of service {{ $labels.world }} takes {{ $value | humanizeDuration }} to reply, five times as long as the quickest.
           description: >-
             Its spans show whether requests wait in its mailbox, or take long to handle. If all ranks of one node are slow, check that node.
+            If all replicas of one shard are busy, give it more with `mesh service scale --shard`.
 
       - alert: MeshServiceShardDown
         # A node that has not joined yet misses all members, so all nodes must agree.
@@ -61,9 +62,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Service {{ $labels.world }} has run {{ $value }} shards with fewer replicas than declared for 10 minutes.
+          summary: Service {{ $labels.world }} has run {{ $value }} shards with too few replicas for 10 minutes.
           description: >-
-            Reads are still answered, but another crash may take a shard down. `mesh world show` says what the missing replicas wait for.
+            Reads are still answered, but another crash may take a shard down. `mesh world show` says what the missing replicas wait for,
+            and whether `mesh service scale` has overridden the declared number. Replicas that were just added count as missing while they load.
 
       - alert: MeshServiceMemberFails
         expr: max without (instance, pod, node, state) (mesh_service_members{state="FAILING"}) > 0

@@ -41,6 +41,8 @@ nav:
           - docs/how-to/embed.md
           - docs/how-to/build-a-service.md
           - docs/how-to/run-a-service.md
+          - docs/how-to/change-a-schema.md
+          - docs/how-to/elect-a-leader.md
       - Actors:
           - docs/how-to/use-actors.md
           - docs/how-to/move-data.md
