@@ -61,8 +61,8 @@ final class Replica {
   }
 
   /**
-   * Declares an index. A replica whose node restarts waits for it, and opens its index again.
-   * One that moves builds a new index while the old one serves.
+   * Declares an index. A replica whose node restarts waits for it, and opens its index again. One
+   * that moves builds a new index while the old one serves.
    */
   static ServiceSpec<Command> service(Documents documents, IndexSettings settings) {
     ShardDirectories directories = new ShardDirectories(settings.directory(), settings.shards());
