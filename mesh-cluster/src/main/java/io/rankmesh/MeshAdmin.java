@@ -333,8 +333,9 @@ public final class MeshAdmin {
 
   /**
    * Sets how many replicas each shard of a service has, while it runs. The number overrides the
-   * {@linkplain io.rankmesh.service.ServiceSpec#withReplicas(int) declared} one until {@link
-   * #resetReplicas}, through releases and takeovers. No request fails because of the change.
+   * {@linkplain io.rankmesh.service.ServiceSpec#withReplicas(int) declared} one, through releases
+   * and takeovers, until {@link #resetReplicas} or a release that declares this number. No request
+   * fails because of the change.
    *
    * @param replicas from 1 to 32, or to the highest declared number if that is more
    * @return completes when the number is stored. The replicas then load or stop, as far as there is

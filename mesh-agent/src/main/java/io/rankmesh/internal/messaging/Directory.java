@@ -28,6 +28,11 @@ public interface Directory {
     return true;
   }
 
+  /** Returns whether a replica is not required, and its shard has one that is. */
+  default boolean isDispensable(int rank) {
+    return false;
+  }
+
   /** Notes a message for which nobody waits, so that the directory can limit their memory. */
   default void onDispensable(int rank, Receipt message, long sizeBytes) {}
 

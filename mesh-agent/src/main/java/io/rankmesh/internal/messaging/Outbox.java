@@ -168,9 +168,16 @@ public final class Outbox {
     }
   }
 
-  /** Completes when each message that was posted so far has its outcome, or no host to go to. */
+  /**
+   * Completes when each message that was posted so far has its outcome, or no host to go to. It
+   * does not wait for a replica that its shard can do without.
+   */
   public CompletableFuture<Done> flush(Duration timeout) {
-    return flush(busy.stream(), timeout);
+    return flush(
+        busy.stream()
+            .filter(member ->
+                !member.key.directory().isDispensable(member.key.member().owner().rank().value())),
+        timeout);
   }
 
   /** Like {@link #flush(Duration)}, but only for the receivers that have unsent messages. */

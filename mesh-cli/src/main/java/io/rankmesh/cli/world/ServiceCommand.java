@@ -30,7 +30,7 @@ public final class ServiceCommand {
       name = "scale",
       description = {
         "Sets the number of replicas of a service's shards, and waits until that many serve.",
-        "The number overrides the declared one, also in later releases, until --reset. Ctrl-C interrupts the command, not the change."
+        "The number overrides the declared one until --reset, or until a release declares it. Ctrl-C interrupts the command, not the change."
       },
       exitCodeList = {
         "0:The shards have their replicas.",

@@ -20,6 +20,11 @@ public interface Fanout {
     return false;
   }
 
+  /** Returns whether the gather stays open after its result, for the outstanding replies. */
+  default boolean awaitsLateReplies() {
+    return true;
+  }
+
   /** Notes that the service has other replicas now, or requires other ones. */
   default void onReplicasChanged() {}
 

@@ -421,7 +421,7 @@ public final class Gather<R, T> implements WorldWatch.Listener {
   }
 
   private void endIfComplete() {
-    if (state.isComplete()) {
+    if (state.isComplete() || (hasResult && !fanout.awaitsLateReplies())) {
       ended.complete(Done.getInstance());
     }
   }

@@ -96,14 +96,24 @@ public record ChangeRequests(ControlPlaneClient client) {
     return new WorldLookup(client)
         .find(service)
         .thenCompose(found ->
-            new FeatureGate(
-                    client,
-                    "setting the replicas of service " + service,
-                    Change.SetReplicas.REVISION)
-                .await(client.settings().controlPlaneTimeout())
+            whenUnderstood(found)
                 .thenCompose(
                     _ -> apply(new Change.SetReplicas(found.ref(), selected, replicas), goal)))
         .thenApply(_ -> Done.getInstance());
+  }
+
+  /**
+   * A control plane that publishes the replicas of a service can set them. No other node has to
+   * understand that, so a node that has just crashed holds up nobody who is on call.
+   */
+  private CompletableFuture<Void> whenUnderstood(WorldSnapshot service) {
+    return service.replicas().isPresent()
+        ? CompletableFuture.completedFuture(null)
+        : new FeatureGate(
+                client,
+                "setting the replicas of service " + service.world(),
+                Change.SetReplicas.REVISION)
+            .await(client.settings().controlPlaneTimeout());
   }
 
   /** Drains a host, and waits until it has shut down. */

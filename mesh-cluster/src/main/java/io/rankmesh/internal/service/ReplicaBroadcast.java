@@ -100,6 +100,12 @@ public final class ReplicaBroadcast<R, T> implements Fanout, ReplySink<R, T> {
     review(groups.groupOf(position));
   }
 
+  /** A replica may load for long, and an open ask would keep its result in memory. */
+  @Override
+  public boolean awaitsLateReplies() {
+    return false;
+  }
+
   @Override
   public void onReplicasChanged() {
     IntStream.range(0, groups.count()).forEach(this::review);

@@ -339,7 +339,9 @@ public final class ServiceClient implements Directory, ObservedService {
 
   @Override
   public int waitingMessages(int rank) {
-    return router.outbox().unsettled(this, id().proc(rank).actor(id().name(), 0));
+    return isDispensable(rank)
+        ? 0
+        : router.outbox().unsettled(this, id().proc(rank).actor(id().name(), 0));
   }
 
   private Optional<ProcInfo> running(CachedRank rank) {

@@ -56,13 +56,13 @@ final class ServiceText {
 
   private static String nodes(ServiceStatus service) {
     Table table =
-        new Table("NODE", "ZONE", "VERSION", "REPLICAS", "LARGEST", "USED", "FREE", "READY");
+        new Table("NODE", "ZONE", "VERSION", "DECLARES", "LARGEST", "USED", "FREE", "READY");
     for (ServiceNode node : service.nodes()) {
       table.row(
           Words.address(node.node()),
           node.zone().orElse("-"),
           node.version(),
-          node.declaredReplicas().map(Object::toString).orElse("-"),
+          node.declaredReplicas().map(count -> Words.count(count, "replica")).orElse("-"),
           size(node.rankBytes()),
           size(node.usedBytes()),
           size(node.freeBytes()),

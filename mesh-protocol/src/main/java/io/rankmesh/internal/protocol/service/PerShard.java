@@ -53,6 +53,6 @@ public record PerShard(List<Long> values) {
   }
 
   public long sum(int shards) {
-    return IntStream.range(0, shards).mapToLong(this::get).sum();
+    return values.size() == 1 ? get(0) * shards : values.stream().mapToLong(value -> value).sum();
   }
 }

@@ -90,7 +90,7 @@ public record ServiceLayout(
   }
 
   /**
-   * Returns the name of a member in errors and logs, such as {@code index[3] (shard 1, replica 1,
+   * Returns the name of a member in errors and logs, such as {@code index[4] (shard 1, replica 1,
    * node 10.0.0.7:25520)}. It begins with the rank, by which commands select the member.
    *
    * @param node the host and port where the member runs; empty if it has no proc

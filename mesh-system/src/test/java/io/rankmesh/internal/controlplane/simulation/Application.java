@@ -1,8 +1,7 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.internal.protocol.service.PerShard;
-
 import io.rankmesh.internal.protocol.HostResources;
+import io.rankmesh.internal.protocol.service.PerShard;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
@@ -63,7 +62,12 @@ final class Application {
   record Machine(HostResources resources, Map<WorldId, Set<Integer>> disk) {}
 
   /** A declaration. Those of the releases differ only in their replicas. */
-  record Service(WorldId id, ServiceLayout layout, boolean hasPreparation, PerShard bytes, Optional<PerShard> replicas) {
+  record Service(
+      WorldId id,
+      ServiceLayout layout,
+      boolean hasPreparation,
+      PerShard bytes,
+      Optional<PerShard> replicas) {
     long bytesOf(int rank) {
       return bytes.get(layout.shardOf(rank));
     }

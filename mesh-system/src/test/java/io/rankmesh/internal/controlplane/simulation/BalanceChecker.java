@@ -1,15 +1,15 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.service.ServiceStatus;
 import java.util.List;
 import java.util.Optional;
-import io.rankmesh.service.ServiceStatus;
-import java.util.stream.Stream;
 import java.util.function.ToLongFunction;
-import io.rankmesh.admin.WorldSnapshot;
+import java.util.stream.Stream;
 
 /**
- * Checks that no single step could improve the placement of a service, in a mesh that has been quiet
- * for a long time. It looks at the hosts, and shares no code with the allocator.
+ * Checks that no single step could improve the placement of a service, in a mesh that has been
+ * quiet for a long time. It looks at the hosts, and shares no code with the allocator.
  */
 final class BalanceChecker {
   private final Mesh mesh;
@@ -43,16 +43,30 @@ final class BalanceChecker {
     if (replicas < status.shards().get(shard).wantedReplicas()) {
       check(!hasRoom, "shard %s of %s lacks a replica, but %s has room", shard, service.id(), to);
       check(
-          on(to).stream().allMatch(other -> hostsOf(other).size() <= replicas + 1 || free + service.bytesOf(other) < bytes),
+          on(to).stream()
+              .allMatch(other ->
+                  hostsOf(other).size() <= replicas + 1 || free + service.bytesOf(other) < bytes),
           "shard %s of %s has %s replicas, and %s keeps one of a shard with more",
-          shard, service.id(), replicas, to);
+          shard,
+          service.id(),
+          replicas,
+          to);
     }
     for (SimulatedHost from : hasRoom ? hostsOf(shard) : List.<SimulatedHost>of()) {
       long zoneGain = inZoneOf(from, shard, from) - inZoneOf(to, shard, from);
-      check(zoneGain <= 0, "shard %s of %s could leave the zone of %s for %s", shard, service.id(), from, to);
+      check(
+          zoneGain <= 0,
+          "shard %s of %s could leave the zone of %s for %s",
+          shard,
+          service.id(),
+          from,
+          to);
       check(
           zoneGain < 0 || !evensOut(from, to) || mesh.checker.replicas.mayRestrainBalance(),
-          "not balanced: %s, but %s has %s", from.procs(), to, to.procs());
+          "not balanced: %s, but %s has %s",
+          from.procs(),
+          to,
+          to.procs());
     }
   }
 
@@ -67,7 +81,9 @@ final class BalanceChecker {
     }
     ToLongFunction<SimulatedHost> own = host -> on(host).stream().mapToLong(service::bytesOf).sum();
     return Stream.<ToLongFunction<SimulatedHost>>of(own, this::used)
-        .allMatch(load -> (load.applyAsLong(to) + largest) * capacity(from) <= (load.applyAsLong(from) - largest) * capacity(to));
+        .allMatch(load ->
+            (load.applyAsLong(to) + largest) * capacity(from)
+                <= (load.applyAsLong(from) - largest) * capacity(to));
   }
 
   private static long capacity(SimulatedHost host) {
@@ -75,7 +91,9 @@ final class BalanceChecker {
   }
 
   private long used(SimulatedHost host) {
-    return host.procs().stream().mapToLong(proc -> mesh.application.service(proc.id().world()).bytesOf(proc.rank())).sum();
+    return host.procs().stream()
+        .mapToLong(proc -> mesh.application.service(proc.id().world()).bytesOf(proc.rank()))
+        .sum();
   }
 
   /** Returns the shards that run on a host. */
@@ -94,7 +112,8 @@ final class BalanceChecker {
   private long inZoneOf(SimulatedHost host, int shard, SimulatedHost from) {
     Optional<String> zone = host.services.resources.zone();
     return hostsOf(shard).stream()
-        .filter(other -> other != from && zone.isPresent() && zone.equals(other.services.resources.zone()))
+        .filter(other ->
+            other != from && zone.isPresent() && zone.equals(other.services.resources.zone()))
         .count();
   }
 

@@ -10,7 +10,8 @@ final class Checker {
   final SwitchChecker switches;
   final DeletionChecker deletions;
   final ServiceChecker services;
-  final PlacementChecker placement; final ReplicaChecker replicas;
+  final PlacementChecker placement;
+  final ReplicaChecker replicas;
 
   private final Mesh mesh;
 
@@ -22,7 +23,8 @@ final class Checker {
     this.switches = new SwitchChecker(mesh);
     this.deletions = new DeletionChecker(mesh);
     this.services = new ServiceChecker(mesh);
-    this.placement = new PlacementChecker(mesh); this.replicas = new ReplicaChecker(mesh);
+    this.placement = new PlacementChecker(mesh);
+    this.replicas = new ReplicaChecker(mesh);
   }
 
   /** Fails the simulation unless {@code holds} is true. */
@@ -47,6 +49,7 @@ final class Checker {
   void kept(WorldRecord record) {
     mesh.clock.say("kept: %s", RecordText.of(record));
     changes.kept(record);
-    worlds.kept(record); replicas.kept(record);
+    worlds.kept(record);
+    replicas.kept(record);
   }
 }

@@ -1,20 +1,20 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import java.util.Collection;
-import java.util.NavigableMap;
-import io.rankmesh.internal.protocol.service.ShardMap;
-import java.util.TreeMap;
-import io.rankmesh.topology.WorldId;
 import static java.util.Objects.requireNonNullElse;
 
 import io.rankmesh.internal.controlplane.core.service.ServiceMembers;
 import io.rankmesh.internal.controlplane.core.service.ServiceWorkload;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.internal.protocol.service.ShardMap;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.WorldId;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
  * Checks each deletion of a shard's files, when a host begins it. All replicas of the shard must
@@ -31,9 +31,9 @@ final class DeletionChecker {
   private final Map<ProcId, Long> doubtedSince = new HashMap<>();
 
   /** The replicas of each service, by the time since which it has had them. */
- private final Map<WorldId, NavigableMap<Long, ShardMap>> history = new HashMap<>();
+  private final Map<WorldId, NavigableMap<Long, ShardMap>> history = new HashMap<>();
 
-DeletionChecker(Mesh mesh) {
+  DeletionChecker(Mesh mesh) {
     this.mesh = mesh;
   }
 
@@ -59,10 +59,17 @@ DeletionChecker(Mesh mesh) {
     long now = mesh.clock.now();
     // A replica that was added or given up while the plan was under way does not count.
     NavigableMap<Long, ShardMap> all = history.get(service.id());
-    Collection<ShardMap> recent = all.tailMap(requireNonNullElse(all.floorKey(planSentAt - IN_TRANSIT), 0L)).values();
-    List<ProcId> replicas = recent.stream().flatMapToInt(map -> map.ranksOf(shard)).distinct()
-        .filter(rank -> recent.stream().allMatch(map -> map.contains(rank)) || servesWithout(host, service.id().proc(rank)))
-        .mapToObj(service.id()::proc).toList();
+    Collection<ShardMap> recent =
+        all.tailMap(requireNonNullElse(all.floorKey(planSentAt - IN_TRANSIT), 0L)).values();
+    List<ProcId> replicas =
+        recent.stream()
+            .flatMapToInt(map -> map.ranksOf(shard))
+            .distinct()
+            .filter(rank ->
+                recent.stream().allMatch(map -> map.contains(rank))
+                    || servesWithout(host, service.id().proc(rank)))
+            .mapToObj(service.id()::proc)
+            .toList();
     List<ProcId> missing = replicas.stream().filter(rank -> !servesWithout(host, rank)).toList();
     if (!missing.isEmpty() || replicas.isEmpty()) {
       mesh.seen.add("spare copy deleted");

@@ -70,6 +70,8 @@ final class EventChecker {
       expect(running.add(joined.proc()), event, "running");
     } else if (event instanceof WorldEvent.ProcLost lost) {
       running.remove(lost.proc());
+    } else if (event instanceof WorldEvent.ProcRemoved removed) {
+      running.remove(removed.proc());
     } else if (event instanceof WorldEvent.ProcCompleted completed) {
       running.remove(completed.proc());
     } else if (event instanceof WorldEvent.Stopped || event instanceof WorldEvent.Evicted) {
@@ -91,7 +93,13 @@ final class EventChecker {
   }
 
   private static List<?> compared(WorldSnapshot world) {
-    return List.of(world.ref(), world.status(), world.causes(), world.procs(), world.pending());
+    return List.of(
+        world.ref(),
+        world.status(),
+        world.causes(),
+        world.procs(),
+        world.pending(),
+        world.replicas());
   }
 
   private void expect(boolean fits, Object event, Object before) {

@@ -226,9 +226,11 @@ final class LastingFaults {
         && servingShards(world.id()).anyMatch(other -> other == shard)
         && world.ranks().get(RankSet.of(PlacementChecker.shards(world).ranksOf(shard))).stream()
             .allMatch(slot -> !slot.hasProcess() || ServiceMembers.of(world).isServing(slot))
-        && PlacementChecker.shards(world).ranksOf(shard)
+        && PlacementChecker.shards(world)
+            .ranksOf(shard)
             .noneMatch(PlacementChecker.ranksOn(world, host.id)::contains)
-        && report.failed().ranks().stream().noneMatch(rank -> spec(world.id()).areReplicas(rank, shard));
+        && report.failed().ranks().stream()
+            .noneMatch(rank -> spec(world.id()).areReplicas(rank, shard));
   }
 
   private boolean isOf(SimulatedProc member, Load load) {

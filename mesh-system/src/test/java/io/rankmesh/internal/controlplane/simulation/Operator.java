@@ -1,11 +1,10 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.protocol.system.WorldRequest;
-
 import io.rankmesh.internal.protocol.Change;
 import io.rankmesh.internal.protocol.Change.Generation;
 import io.rankmesh.internal.protocol.Change.Progress;
 import io.rankmesh.internal.protocol.ChangeReply;
+import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldRef;
 import java.util.ArrayList;
@@ -45,14 +44,17 @@ final class Operator {
 
   /** Sets or resets the number of replicas, for one shard of a service or for all. */
   void resize() {
-    List<WorldHistory> worlds = mesh.checker.worlds.histories().stream().filter(WorldHistory::isThere).toList();
+    List<WorldHistory> worlds =
+        mesh.checker.worlds.histories().stream().filter(WorldHistory::isThere).toList();
     if (!worlds.isEmpty()) {
       WorldRequest spec = clock.any(worlds).spec;
-      int shard = (int) clock.between(0, mesh.application.service(spec.world()).layout().shards() - 1);
-      request(new Change.SetReplicas(
-          new WorldRef(spec.world(), spec.uid()),
-          clock.chance(0.5) ? RankSet.none() : RankSet.range(shard, shard + 1),
-          clock.chance(0.2) ? Optional.empty() : Optional.of((int) clock.between(1, 4))));
+      int shard =
+          (int) clock.between(0, mesh.application.service(spec.world()).layout().shards() - 1);
+      request(
+          new Change.SetReplicas(
+              new WorldRef(spec.world(), spec.uid()),
+              clock.chance(0.5) ? RankSet.none() : RankSet.range(shard, shard + 1),
+              clock.chance(0.2) ? Optional.empty() : Optional.of((int) clock.between(1, 4))));
     }
   }
 

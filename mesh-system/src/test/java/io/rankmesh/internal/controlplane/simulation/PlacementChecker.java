@@ -1,9 +1,6 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.internal.protocol.service.ShardMap;
-
 import io.rankmesh.admin.WorldCause;
-import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.core.service.LastPlan;
 import io.rankmesh.internal.controlplane.core.service.ServiceMembers;
 import io.rankmesh.internal.controlplane.core.service.ServiceWorkload;
@@ -12,14 +9,13 @@ import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.HostNode;
-import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.internal.protocol.service.ServiceReport;
+import io.rankmesh.internal.protocol.service.ShardMap;
 import io.rankmesh.service.WaitReason;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,9 +23,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * Checks the rules of placement at each step. It shares no code with the allocator.
- */
+/** Checks the rules of placement at each step. It shares no code with the allocator. */
 final class PlacementChecker {
   private final Mesh mesh;
 
@@ -141,8 +135,10 @@ final class PlacementChecker {
         && usedBytes(state, host)
                 + leftoverBytes(state, host)
                 + lostBytes(host)
-                + rankBytes(world.id(), rank) <= capacity(state, host)
-        && canRun(world, host, rank) && (rankBytes(world.id(), rank) == 0
+                + rankBytes(world.id(), rank)
+            <= capacity(state, host)
+        && canRun(world, host, rank)
+        && (rankBytes(world.id(), rank) == 0
             || ServiceWorkload.allIn(state).stream()
                 .noneMatch(any -> waitsForRoom(any) || isLosingPlace(state, any))
             || ServiceWorkload.allIn(state).stream()
@@ -155,14 +151,19 @@ final class PlacementChecker {
 
   /** A host that declares no replicas runs only the first of each shard. */
   static boolean canRun(WorldState world, HostNode host, int rank) {
-    return rank < shards(world).layout().shards() || ServiceMembers.of(world).on(host, report -> report.replicas().isPresent());
+    return rank < shards(world).layout().shards()
+        || ServiceMembers.of(world).on(host, report -> report.replicas().isPresent());
   }
 
   static boolean isBlocked(WorldState world, HostNode host, int rank) {
     return ServiceMembers.of(world)
         .on(
             host,
-            it -> it.loads().blocked().orElse(Set.of()).contains(shards(world).layout().shardOf(rank)));
+            it ->
+                it.loads()
+                    .blocked()
+                    .orElse(Set.of())
+                    .contains(shards(world).layout().shardOf(rank)));
   }
 
   private long lostBytes(HostNode host) {
@@ -174,7 +175,9 @@ final class PlacementChecker {
     return state.hosts().declarations().entrySet().stream()
         .filter(service -> state.converging(service.getKey()).isEmpty())
         .flatMap(service -> Stream.ofNullable(service.getValue().get(host)))
-        .flatMapToLong(report -> report.loads().held().stream().mapToLong(rank -> report.bytesOf(report.layout().shardOf(rank))))
+        .flatMapToLong(report ->
+            report.loads().held().stream()
+                .mapToLong(rank -> report.bytesOf(report.layout().shardOf(rank))))
         .sum();
   }
 
@@ -228,7 +231,8 @@ final class PlacementChecker {
 
   long usedBytes(MeshState state, HostNode host) {
     return ServiceWorkload.allIn(state).stream()
-        .flatMapToLong(world -> ranksOn(world, host).stream().mapToLong(rank -> rankBytes(world.id(), rank)))
+        .flatMapToLong(
+            world -> ranksOn(world, host).stream().mapToLong(rank -> rankBytes(world.id(), rank)))
         .sum();
   }
 
@@ -236,7 +240,9 @@ final class PlacementChecker {
     return state.hosts().resourcesOf(host).capacityBytes();
   }
 
-  long rankBytes(WorldId id, int rank) { return mesh.application.service(id).bytesOf(rank); }
+  long rankBytes(WorldId id, int rank) {
+    return mesh.application.service(id).bytesOf(rank);
+  }
 
   private void check(boolean holds, String format, Object... arguments) {
     mesh.checker.check(holds, format, arguments);

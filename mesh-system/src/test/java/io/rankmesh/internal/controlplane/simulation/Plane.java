@@ -207,7 +207,8 @@ final class Plane {
   void commit(Runnable reply) {
     commits.submit(reply, now());
     if (mesh.hasServices() && isNewest()) {
-      mesh.checker.placement.decided(this); mesh.checker.replicas.decided(this);
+      mesh.checker.placement.decided(this);
+      mesh.checker.replicas.decided(this);
       mesh.checker.deletions.decided(this);
     }
     if (isNewest() && worlds.hasTakenOver() && !mesh.checker.changes.open().isEmpty()) {

@@ -1,23 +1,23 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.controlplane.core.service.ServiceMembers;
+import io.rankmesh.internal.controlplane.core.service.ServiceWorkload;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.Change;
+import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.internal.protocol.service.ReplicaTable;
+import io.rankmesh.internal.protocol.service.ServiceReport;
+import io.rankmesh.internal.protocol.service.ShardMap;
+import io.rankmesh.service.ServiceStatus;
+import io.rankmesh.topology.WorldUid;
 import java.util.HashMap;
-import java.util.stream.IntStream;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
-import io.rankmesh.internal.protocol.service.ReplicaTable;
-import io.rankmesh.internal.controlplane.core.service.ServiceMembers;
-import io.rankmesh.internal.protocol.service.ServiceReport;
-import io.rankmesh.service.ServiceStatus;
-import io.rankmesh.internal.controlplane.core.service.ServiceWorkload;
-import io.rankmesh.internal.protocol.service.ShardMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import io.rankmesh.internal.protocol.WorldRecord;
-import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.internal.controlplane.core.state.WorldState;
-import io.rankmesh.topology.WorldUid;
 
 /**
  * Checks how many replicas each shard has. A number changes only for a reason, also in a takeover,
@@ -41,7 +41,8 @@ final class ReplicaChecker {
   }
 
   void accepted(Change change) {
-    justAccepted = change instanceof Change.SetReplicas request ? Optional.of(request) : Optional.empty();
+    justAccepted =
+        change instanceof Change.SetReplicas request ? Optional.of(request) : Optional.empty();
   }
 
   void kept(WorldRecord record) {
@@ -60,27 +61,65 @@ final class ReplicaChecker {
       ShardMap now = PlacementChecker.shards(world);
       ShardMap before = last.put(world.uid(), now);
       if (before != null && before != now) {
-        IntStream.range(0, now.layout().shards()).forEach(shard -> checkStep(world, shard, before, now));
+        IntStream.range(0, now.layout().shards())
+            .forEach(shard -> checkStep(world, shard, before, now));
       }
     }
     justAccepted = Optional.empty();
   }
 
   private void checkStep(WorldState world, int shard, ShardMap before, ShardMap now) {
-    LongSummaryStatistics declared = declared(ServiceMembers.of(world).hosts().flatMap(host -> ServiceMembers.of(world).on(host).stream()), shard);
+    LongSummaryStatistics declared =
+        declared(
+            ServiceMembers.of(world)
+                .hosts()
+                .flatMap(host -> ServiceMembers.of(world).on(host).stream()),
+            shard);
     Optional<Change.SetReplicas> request =
-        justAccepted.filter(it -> it.world().name().equals(world.id()) && (it.shards().isEmpty() || it.shards().contains(shard)));
-    long expected = declared.getMin() == 0 ? 0 : request.map(it -> (long) it.replicas().orElse(0)).orElse(requested(before, shard));
-    check(requested(now, shard) == expected || requested(now, shard) == requested(before, shard) && request.isEmpty(), "the request for shard %s of %s has changed from %s to %s", shard, world.id(), before.table(), now.table());
+        justAccepted.filter(it ->
+            it.world().name().equals(world.id())
+                && (it.shards().isEmpty() || it.shards().contains(shard)));
+    long expected =
+        declared.getMin() == 0
+            ? 0
+            : request.map(it -> (long) it.replicas().orElse(0)).orElse(requested(before, shard));
+    boolean isAdopted =
+        requested(now, shard) == 0
+            && now.wanted(shard) == before.wanted(shard)
+            && now.wanted(shard) >= declared.getMin()
+            && now.wanted(shard) <= declared.getMax();
+    check(
+        requested(now, shard) == expected
+            || isAdopted
+            || requested(now, shard) == requested(before, shard) && request.isEmpty(),
+        "the request for shard %s of %s has changed from %s to %s",
+        shard,
+        world.id(),
+        before.table(),
+        now.table());
     if (now.wanted(shard) != before.wanted(shard)) {
       resizedAt = mesh.clock.now();
       mesh.seen.add(request.isPresent() ? "replicas set" : "replicas declared");
-      boolean isNearest = now.wanted(shard) == (declared.getMin() == 0 ? 1 : Math.clamp(before.wanted(shard), declared.getMin(), declared.getMax()));
-      check(request.isPresent() || isNearest, "shard %s of %s goes from %s to %s replicas, but its nodes declare %s", shard, world.id(), before.wanted(shard), now.wanted(shard), declared);
+      boolean isNearest =
+          now.wanted(shard)
+              == (declared.getMin() == 0
+                  ? 1
+                  : Math.clamp(before.wanted(shard), declared.getMin(), declared.getMax()));
+      check(
+          request.isPresent() || isNearest,
+          "shard %s of %s goes from %s to %s replicas, but its nodes declare %s",
+          shard,
+          world.id(),
+          before.wanted(shard),
+          now.wanted(shard),
+          declared);
     }
     check(
         now.ranksOf(shard).count() >= Math.min(now.wanted(shard), before.ranksOf(shard).count()),
-        "shard %s of %s has given up a replica that it needs: %s", shard, world.id(), now.table());
+        "shard %s of %s has given up a replica that it needs: %s",
+        shard,
+        world.id(),
+        now.table());
   }
 
   /** Returns whether a change of replicas has come after the last change of the nodes. */
@@ -91,26 +130,45 @@ final class ReplicaChecker {
   /** Checks a service of a mesh that has been quiet for a long time. */
   void checkFinalState(WorldSnapshot world, List<SimulatedHost> hosts) {
     ShardMap map = ShardMap.of(world);
-    check(world.replicas().equals(kept.get(world.uid())), "%s has not stored %s", world.world(), world.replicas());
+    check(
+        world.replicas().equals(kept.get(world.uid())),
+        "%s has not stored %s",
+        world.world(),
+        world.replicas());
     for (ServiceStatus.Shard shard : world.service().orElseThrow().shards()) {
-      LongSummaryStatistics declared = declared(hosts.stream().map(host -> host.services.report().get(world.world())), shard.index());
+      LongSummaryStatistics declared =
+          declared(
+              hosts.stream().map(host -> host.services.report().get(world.world())), shard.index());
       int wanted = shard.wantedReplicas();
       check(
-          declared.getMin() == 0 ? wanted == 1 : shard.isOverridden() || (wanted >= declared.getMin() && wanted <= declared.getMax()),
-          "%s does not follow the declarations %s", shard, declared);
-      boolean awaitsFirst = declared.getMin() == 0 && shard.replicas().getFirst().waitsFor().isPresent();
-      check(shard.replicas().size() == wanted || (awaitsFirst && shard.replicas().size() == 2), "%s has another number of replicas", shard);
+          declared.getMin() == 0
+              ? wanted == 1
+              : shard.isOverridden()
+                  || (wanted >= declared.getMin() && wanted <= declared.getMax()),
+          "%s does not follow the declarations %s",
+          shard,
+          declared);
+      boolean awaitsFirst =
+          declared.getMin() == 0 && shard.replicas().getFirst().waitsFor().isPresent();
+      check(
+          shard.replicas().size() == wanted || (awaitsFirst && shard.replicas().size() == 2),
+          "%s has another number of replicas",
+          shard);
       for (ServiceStatus.Replica replica : shard.replicas()) {
         check(
             !map.hasReplicas() || map.isOptional(replica.rank()) == replica.node().isEmpty(),
-            "requests must wait for just the replicas that have a place: %s, %s", shard, map.table());
+            "requests must wait for just the replicas that have a place: %s, %s",
+            shard,
+            map.table());
       }
     }
   }
 
   /** A declaration without replicas counts as 0. */
   private static LongSummaryStatistics declared(Stream<ServiceReport> reports, int shard) {
-    return reports.mapToLong(report -> report.replicas().map(all -> all.get(shard)).orElse(0L)).summaryStatistics();
+    return reports
+        .mapToLong(report -> report.replicas().map(all -> all.get(shard)).orElse(0L))
+        .summaryStatistics();
   }
 
   private static long requested(ShardMap map, int shard) {

@@ -64,9 +64,11 @@ final class ServiceChecker {
     return mesh.clock.now() - nodesChangedAt <= Times.LIMITS.rebalanceDelay().toMillis();
   }
 
-  long nodesChangedAt() { return nodesChangedAt; }
+  long nodesChangedAt() {
+    return nodesChangedAt;
+  }
 
-private void noteNodes(Plane plane) {
+  private void noteNodes(Plane plane) {
     List<Object> now =
         new ArrayList<>(List.of(plane, plane.hasTakenOver(), plane.state().hosts().all()));
     for (Map<HostNode, ServiceReport> reports : plane.state().hosts().declarations().values()) {

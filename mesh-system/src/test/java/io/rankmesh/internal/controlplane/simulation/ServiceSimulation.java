@@ -1,30 +1,29 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import java.util.ArrayList;
-import io.rankmesh.internal.protocol.Change;
-import io.rankmesh.internal.protocol.service.PerShard;
-import io.rankmesh.topology.RankSet;
-
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.protocol.Change;
+import io.rankmesh.internal.protocol.service.PerShard;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.service.ServiceStatus;
 import io.rankmesh.service.ShardHealth;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * One random history of services: nodes join, leave and are updated, and shards get other numbers of replicas, while loads fail and faults
- * occur. Even seeds have an embedded mesh, and odd ones a standalone mesh. In every third, the
- * nodes keep their shards on disks. {@link ProcessChecker}, {@link SwitchChecker}, {@link
- * DeletionChecker}, {@link PlacementChecker}, {@link ReplicaChecker} and {@link ServiceChecker} check each step. At the
- * end, all ranks that have a place must serve, on hosts that are ready. Some histories then go on
- * with {@link LastingFaults}.
+ * One random history of services: nodes join, leave and are updated, and shards get other numbers
+ * of replicas, while loads fail and faults occur. Even seeds have an embedded mesh, and odd ones a
+ * standalone mesh. In every third, the nodes keep their shards on disks. {@link ProcessChecker},
+ * {@link SwitchChecker}, {@link DeletionChecker}, {@link PlacementChecker}, {@link ReplicaChecker}
+ * and {@link ServiceChecker} check each step. At the end, all ranks that have a place must serve,
+ * on hosts that are ready. Some histories then go on with {@link LastingFaults}.
  */
 final class ServiceSimulation implements Seeds.History {
   /** Longer than any timeout or backoff. */
@@ -37,7 +36,7 @@ final class ServiceSimulation implements Seeds.History {
 
   private static final List<String> SHAPES = List.of("part=1", "part=3", "part=7", "host=3,slot=2");
 
- private static final List<String> REPLICATED_SHAPES = List.of("shard=2", "shard=3", "shard=5");
+  private static final List<String> REPLICATED_SHAPES = List.of("shard=2", "shard=3", "shard=5");
 
   private final Mesh mesh;
   private final VirtualClock clock;
@@ -65,9 +64,15 @@ final class ServiceSimulation implements Seeds.History {
     application.zones = clock.any(List.of(0, 2, 3));
     for (String name : List.of("a", "b", "c").subList(0, (int) clock.between(1, 3))) {
       boolean hasReplicas = clock.chance(hasDisks ? 0.8 : 0.45);
-      ServiceLayout layout = ServiceLayout.of(Shape.parse(clock.any(hasReplicas ? REPLICATED_SHAPES : SHAPES)));
+      ServiceLayout layout =
+          ServiceLayout.of(Shape.parse(clock.any(hasReplicas ? REPLICATED_SHAPES : SHAPES)));
       application.services.add(
-          new Application.Service(new WorldId(name), layout, clock.chance(0.7), hasSizes ? anySizes(layout) : PerShard.all(0), Optional.of(anyReplicas(layout)).filter(_ -> hasReplicas)));
+          new Application.Service(
+              new WorldId(name),
+              layout,
+              clock.chance(0.7),
+              hasSizes ? anySizes(layout) : PerShard.all(0),
+              Optional.of(anyReplicas(layout)).filter(_ -> hasReplicas)));
     }
     application.healsAt = clock.between(60_000, 200_000);
     application.flakiness = clock.any(List.of(0.0, 0.05, 0.2));
@@ -96,7 +101,9 @@ final class ServiceSimulation implements Seeds.History {
   }
 
   private PerShard anyReplicas(ServiceLayout layout) {
-    return clock.chance(0.7) ? PerShard.all(clock.between(2, 3)) : PerShard.of(layout.shards(), _ -> clock.between(1, 3));
+    return clock.chance(0.7)
+        ? PerShard.all(clock.between(2, 3))
+        : PerShard.of(layout.shards(), _ -> clock.between(1, 3));
   }
 
   @Override
@@ -115,7 +122,8 @@ final class ServiceSimulation implements Seeds.History {
     sometimes(8, operator::operate);
     sometimes(3, faults::happen);
     sometimes(3, this::interruptAMove);
-    sometimes(4, this::hangAMember); sometimes(4, this::resize);
+    sometimes(4, this::hangAMember);
+    sometimes(4, this::resize);
     if (application.hasDisks) {
       sometimes(3, this::interruptACleanup);
     }
@@ -127,8 +135,10 @@ final class ServiceSimulation implements Seeds.History {
     if (application.services.size() == 1 && areDeclarationsCurrent() && clock.chance(0.5)) {
       countLoadsOfAJoin();
     }
-    if (clock.chance(0.3)) { countLoadsOfAResize(); }
-if (application.returnTimeout == LONG_WAIT) {
+    if (clock.chance(0.3)) {
+      countLoadsOfAResize();
+    }
+    if (application.returnTimeout == LONG_WAIT) {
       countLoadsOfARestart();
     }
     if (clock.chance(0.4)) {
@@ -151,10 +161,15 @@ if (application.returnTimeout == LONG_WAIT) {
    */
   private void countLoadsOfARestart() {
     boolean canAllWait =
-        application.services.stream()
-                .allMatch(it -> it.hasPreparation())
+        application.services.stream().allMatch(it -> it.hasPreparation())
             && mesh.singleton.current().orElseThrow().snapshot().stream()
-                .allMatch(world -> world.status() instanceof WorldStatus.Live && world.service().orElseThrow().shards().stream().allMatch(shard -> shard.wantedReplicas() > 1)) && areDeclarationsCurrent() && !mesh.checker.replicas.mayRestrainBalance(); List<SimulatedHost> busy =
+                .allMatch(world ->
+                    world.status() instanceof WorldStatus.Live
+                        && world.service().orElseThrow().shards().stream()
+                            .allMatch(shard -> shard.wantedReplicas() > 1))
+            && areDeclarationsCurrent()
+            && !mesh.checker.replicas.mayRestrainBalance();
+    List<SimulatedHost> busy =
         hosts().stream()
             .filter(host ->
                 host.services.report().values().stream().noneMatch(it -> it.serving().isEmpty()))
@@ -197,29 +212,53 @@ if (application.returnTimeout == LONG_WAIT) {
   /** Returns whether a host that starts now would change no number of replicas. */
   private boolean areDeclarationsCurrent() {
     return application.services.stream()
-        .allMatch(service -> hosts().stream().allMatch(host -> host.services.report().get(service.id()).replicas().equals(service.replicas())));
+        .allMatch(service ->
+            hosts().stream()
+                .allMatch(host ->
+                    host.services
+                        .report()
+                        .get(service.id())
+                        .replicas()
+                        .equals(service.replicas())));
   }
 
-  /** Changes the replicas of one shard in the quiet mesh. Other shards load only for lack of room. */
+  /**
+   * Changes the replicas of one shard in the quiet mesh. Other shards load only for lack of room,
+   * or to test a host on which they have failed.
+   */
   private void countLoadsOfAResize() {
     List<WorldSnapshot> worlds = mesh.singleton.current().orElseThrow().snapshot();
     WorldSnapshot world = clock.any(worlds);
     Application.Service service = application.service(world.world());
     int shard = (int) clock.between(0, service.layout().shards() - 1);
     int replicas = (int) clock.between(1, 4);
-    long largest = application.services.stream().mapToLong(it -> it.bytes().max()).max().orElseThrow();
+    long largest =
+        application.services.stream().mapToLong(it -> it.bytes().max()).max().orElseThrow();
     boolean hasRoom = world.nodes().stream().allMatch(node -> node.freeBytes() >= largest);
     List<Application.Load> others = new ArrayList<>();
-    application.onLoad = load -> {
-      if (!load.service().equals(service.id()) || load.shard() != shard) {
-        others.add(load);
-      }
-    };
-    operator.request(new Change.SetReplicas(world.ref(), RankSet.range(shard, shard + 1), Optional.of(replicas)));
+    boolean[] isAnyTested = {false};
+    application.onLoad =
+        load -> {
+          if (!load.service().equals(service.id()) || load.shard() != shard) {
+            others.add(load);
+            isAnyTested[0] |=
+                load.host().services.report().get(load.service()).failed().ranks().stream()
+                    .anyMatch(rank ->
+                        application.service(load.service()).areReplicas(rank, load.shard()));
+          }
+        };
+    operator.request(
+        new Change.SetReplicas(
+            world.ref(), RankSet.range(shard, shard + 1), Optional.of(replicas)));
     settle();
     checkFinalState();
-    if (hasRoom && world.replicas().isPresent()) {
-      check(others.isEmpty(), "%s replicas of shard %s have cost loads of others: %s", replicas, shard, others);
+    if (hasRoom && world.replicas().isPresent() && !isAnyTested[0]) {
+      check(
+          others.isEmpty(),
+          "%s replicas of shard %s have cost loads of others: %s",
+          replicas,
+          shard,
+          others);
       mesh.seen.add("loads of a resize counted");
     }
   }
@@ -268,7 +307,11 @@ if (application.returnTimeout == LONG_WAIT) {
   /** Restarts each host in place, or starts a successor before each one leaves for good. */
   private void update() {
     application.version++;
-    application.services.replaceAll(service -> clock.chance(service.replicas().isPresent() ? 0.4 : 0.1) ? service.withReplicas(Optional.of(anyReplicas(service.layout())).filter(_ -> clock.chance(0.8))) : service);
+    application.services.replaceAll(service ->
+        clock.chance(service.replicas().isPresent() ? 0.4 : 0.1)
+            ? service.withReplicas(
+                Optional.of(anyReplicas(service.layout())).filter(_ -> clock.chance(0.8)))
+            : service);
     boolean isInPlace = clock.chance(0.5);
     long at = 0;
     for (SimulatedHost host : hosts()) {
@@ -378,7 +421,9 @@ if (application.returnTimeout == LONG_WAIT) {
       checkStatus(world);
       for (SimulatedHost host : hosts()) {
         check(
-            host.services.report().get(world.world()).isReady(),
+            host.services.report().get(world.world()).isReady()
+                || application.service(world.world()).bytes().min()
+                    > host.services.resources.capacityBytes(),
             "%s is not ready for %s",
             host,
             world.world());
@@ -391,7 +436,8 @@ if (application.returnTimeout == LONG_WAIT) {
             host,
             world.world());
       }
-      mesh.checker.replicas.checkFinalState(world, hosts()); new BalanceChecker(mesh, world, hosts()).run();
+      mesh.checker.replicas.checkFinalState(world, hosts());
+      new BalanceChecker(mesh, world, hosts()).run();
     }
   }
 

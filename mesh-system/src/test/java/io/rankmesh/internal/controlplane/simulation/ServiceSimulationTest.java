@@ -90,7 +90,10 @@ class ServiceSimulationTest {
         .contains("LEASE_MAJORITY keeps a side", "load overdue", "replica evicted")
         .contains("BrokenShard", "FullDisk", "StuckCall", "call stuck", "disk full")
         .contains("spare copy deleted", "loads of a lasting fault counted")
-        .contains("replicas set", "replicas declared", "replica given up", "loads of a resize counted").contains("host of a resize vanishes", "control plane of a resize vanishes").contains("loads counted", "ends COMPLETE", "ends UNDER_REPLICATED", "ends DOWN")
+        .contains(
+            "replicas set", "replicas declared", "replica given up", "loads of a resize counted")
+        .contains("host of a resize vanishes", "control plane of a resize vanishes")
+        .contains("loads counted", "ends COMPLETE", "ends UNDER_REPLICATED", "ends DOWN")
         .contains(
             "replica suspended",
             "replica waits for its node",

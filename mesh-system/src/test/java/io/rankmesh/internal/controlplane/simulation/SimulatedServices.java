@@ -146,8 +146,8 @@ final class SimulatedServices {
 
   private long sumOverLoads(ToLongBiFunction<Service, Map.Entry<Integer, Load>> term) {
     return services.values().stream()
-        .mapToLong(service ->
-            service.loads().mapToLong(load -> term.applyAsLong(service, load)).sum())
+        .mapToLong(
+            service -> service.loads().mapToLong(load -> term.applyAsLong(service, load)).sum())
         .sum();
   }
 
@@ -255,8 +255,8 @@ final class SimulatedServices {
     if (phase == Phase.UP) {
       boolean waits =
           services.values().stream()
-              .anyMatch(service ->
-                  service.spec.hasPreparation() || service.spec.replicas().isPresent());
+              .anyMatch(
+                  service -> service.spec.hasPreparation() || service.spec.replicas().isPresent());
       enter(waits ? Phase.ABOUT_TO_LEAVE : Phase.LEAVING, "on request");
     }
   }
@@ -359,7 +359,8 @@ final class SimulatedServices {
     }
 
     private boolean awaitsCall(int shard) {
-      return undeleted.contains(shard) || unclosed.stream().anyMatch(rank -> spec.areReplicas(rank, shard));
+      return undeleted.contains(shard)
+          || unclosed.stream().anyMatch(rank -> spec.areReplicas(rank, shard));
     }
 
     private Set<Integer> deletable() {
@@ -440,7 +441,8 @@ final class SimulatedServices {
         return;
       }
       long used =
-          sumOverLoads((service, other) -> other.getValue().hasBegun ? service.spec.bytesOf(other.getKey()) : 0)
+          sumOverLoads((service, other) ->
+              other.getValue().hasBegun ? service.spec.bytesOf(other.getKey()) : 0)
               + lostBytes();
       boolean hasTurn =
           !spec.hasPreparation()
@@ -450,7 +452,8 @@ final class SimulatedServices {
       if (hasTurn
           && !awaitsCall(spec.layout().shardOf(rank))
           && used + spec.bytesOf(rank) <= resources.capacityBytes()
-          && ranksWhere(other -> other.hasBegun).stream().noneMatch(other -> spec.areReplicas(rank, other))) {
+          && ranksWhere(other -> other.hasBegun).stream()
+              .noneMatch(other -> spec.areReplicas(rank, other))) {
         load.state = State.LOADING;
         load.hasBegun = true;
         load.isPreparing = spec.hasPreparation();
@@ -573,7 +576,11 @@ final class SimulatedServices {
     }
 
     private void open(int rank) {
-      mesh.checker.check(spec.replicas().isPresent() || rank < spec.layout().shards(), "%s gets a further replica, %s, without declaring any", host, rank);
+      mesh.checker.check(
+          spec.replicas().isPresent() || rank < spec.layout().shards(),
+          "%s gets a further replica, %s, without declaring any",
+          host,
+          rank);
       mesh.checker.services.opened(host, spec.id().proc(rank));
     }
 
@@ -615,8 +622,10 @@ final class SimulatedServices {
           spec.layout(),
           mesh.application.services.indexOf(mesh.application.service(spec.id())),
           Optional.of(Duration.ofMillis(LEAVE_TIMEOUT)).filter(any -> spec.hasPreparation()),
-          spec.bytes().max(), Optional.of(spec.bytes()).filter(bytes -> bytes.values().size() > 1), spec.replicas(), Duration.ofMillis(
-              spec.replicas().isPresent() ? mesh.application.returnTimeout : 0),
+          spec.bytes().max(),
+          Optional.of(spec.bytes()).filter(bytes -> bytes.values().size() > 1),
+          spec.replicas(),
+          Duration.ofMillis(spec.replicas().isPresent() ? mesh.application.returnTimeout : 0),
           new TreeSet<>(files),
           Optional.of(new ServiceReport.Deletable(deletable(), followedAtNanos)),
           followed,

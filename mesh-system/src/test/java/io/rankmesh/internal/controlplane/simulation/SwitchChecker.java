@@ -1,7 +1,5 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.internal.protocol.service.ShardMap;
-
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.internal.controlplane.core.service.LastPlan;
 import io.rankmesh.internal.controlplane.core.service.ServiceMembers;
@@ -11,6 +9,7 @@ import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.Change;
 import io.rankmesh.internal.protocol.HostNode;
+import io.rankmesh.internal.protocol.service.ShardMap;
 import io.rankmesh.protocol.host.ProcIncarnations;
 import io.rankmesh.service.WaitReason;
 import io.rankmesh.topology.ProcId;
@@ -95,7 +94,8 @@ final class SwitchChecker {
    */
   void accepted(Plane plane, Change change) {
     mesh.clock.say("%s accepts %s", plane, change);
-    mesh.seen.add(change.getClass().getSimpleName() + " accepted"); mesh.checker.replicas.accepted(change);
+    mesh.seen.add(change.getClass().getSimpleName() + " accepted");
+    mesh.checker.replicas.accepted(change);
     if (change instanceof Change.Restart restart) {
       plane.state().world(restart.world()).stream()
           .flatMap(world -> world.ranks().from(0))
@@ -117,7 +117,9 @@ final class SwitchChecker {
           && stopped.add(proc)
           && couldKeepServing(plane, proc)) {
         WorldState world = plane.state().world(proc.id().world()).orElseThrow();
-        if (!restarted.contains(proc.start) && !isRetirement(world, proc) && !isSuspension(world, proc)
+        if (!restarted.contains(proc.start)
+            && !isRetirement(world, proc)
+            && !isSuspension(world, proc)
             && !isEviction(plane, world, proc)) {
           checkTarget(plane, world, proc);
         }
@@ -134,10 +136,12 @@ final class SwitchChecker {
     boolean isRetirement =
         !world.goal().isMoving(proc.rank())
             && shards.isOptional(proc.rank())
-            && shards.otherReplicas(proc.rank()).count() >= shards.wanted(shards.layout().shardOf(proc.rank()));
+            && shards.otherReplicas(proc.rank()).count()
+                >= shards.wanted(shards.layout().shardOf(proc.rank()));
     if (isRetirement) {
       mesh.seen.add("replica given up");
-      check(hasServingReplica(world, proc), "%s is given up, although no other replica serves", proc);
+      check(
+          hasServingReplica(world, proc), "%s is given up, although no other replica serves", proc);
     }
     return isRetirement;
   }
@@ -203,7 +207,8 @@ final class SwitchChecker {
   }
 
   private void checkReplicas(WorldState world, SimulatedProc proc) {
-    if (PlacementChecker.shards(world).otherReplicas(proc.rank())
+    if (PlacementChecker.shards(world)
+        .otherReplicas(proc.rank())
         .anyMatch(other -> world.ranks().get(other).filter(ProcSlot::hasProcess).isPresent())) {
       check(
           hasServingReplica(world, proc),
@@ -214,7 +219,8 @@ final class SwitchChecker {
   }
 
   private boolean hasServingReplica(WorldState world, SimulatedProc proc) {
-    return PlacementChecker.shards(world).otherReplicas(proc.rank())
+    return PlacementChecker.shards(world)
+        .otherReplicas(proc.rank())
         .boxed()
         .flatMap(proc.world::procs)
         .anyMatch(other -> isRecent(servedAt.get(other)) && !stopped.contains(other));

@@ -75,7 +75,8 @@ final class WaitChecker {
       case FREEING_ROOM -> usable.stream().anyMatch(this::isFreeingRoom);
       case REPLICA_ON_HOST ->
           hasNoHost
-              && members.hosts().anyMatch(it -> PlacementChecker.hasOtherReplica(world, it, rank));
+              && (members.hosts().anyMatch(it -> PlacementChecker.hasOtherReplica(world, it, rank))
+                  || hasReplicaThatAwaitsRoom(world, rank));
       case FAILED_START -> members.hosts().anyMatch(it -> hasFailedStarts(world, it));
       case CALL_STUCK ->
           hasNoHost && members.hosts().anyMatch(it -> PlacementChecker.isBlocked(world, it, rank));
@@ -98,7 +99,8 @@ final class WaitChecker {
               .filter(it -> node.equals(Optional.of(it.node())))
               .anyMatch(it -> isUntested(world, it));
       case OTHER_SWITCHES -> countSwitches() >= 2;
-      case LAST_REPLICA -> PlacementChecker.shards(world).otherReplicas(rank).noneMatch(it -> isSteady(world, it));
+      case LAST_REPLICA ->
+          PlacementChecker.shards(world).otherReplicas(rank).noneMatch(it -> isSteady(world, it));
       case UNCONFIRMED, RELEASE_ON_TRIAL, LOADING, UNRECOGNIZED -> false;
     };
   }
@@ -136,6 +138,14 @@ final class WaitChecker {
           UNRECOGNIZED ->
           false;
     };
+  }
+
+  /** Such a replica has a host already, which only the allocator knows. */
+  private static boolean hasReplicaThatAwaitsRoom(WorldState world, int rank) {
+    return PlacementChecker.shards(world)
+        .otherReplicas(rank)
+        .mapToObj(LastPlan.of(world)::whyUnplaced)
+        .anyMatch(Optional.of(WaitReason.FREEING_ROOM)::equals);
   }
 
   private static boolean hasNeverRun(WorldState world, int rank) {

@@ -58,7 +58,8 @@ final class WorldHistory {
   }
 
   Shape shape() {
-    return kept.map(record -> record.request().shape()).orElse(spec.shape()); }
+    return kept.map(record -> record.request().shape()).orElse(spec.shape());
+  }
 
   int size() {
     return shape().size();

@@ -119,7 +119,10 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
           .workload()
           .setReplicas(replicas)
           .<Verdict>map(Refuse::new)
-          .orElse(new Applied(change, RankSet.none()));
+
+          // Only its id and outcome are needed later, and older nodes must be able to read the
+          // record.
+          .orElse(new Applied(new Change.Restart(change.world(), RankSet.none()), RankSet.none()));
     } else if (change instanceof Change.Restart restart) {
       return check(world.get(), restart.ranks(), slots -> restart(world.get(), restart, slots));
     }

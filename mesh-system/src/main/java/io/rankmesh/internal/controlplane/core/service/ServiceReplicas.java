@@ -16,6 +16,7 @@ import java.util.BitSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongBinaryOperator;
 import java.util.function.UnaryOperator;
@@ -27,10 +28,10 @@ import java.util.stream.Stream;
  * Keeps the {@link ReplicaTable} of one service. It decides how many replicas each shard should
  * have, and adds the missing ones. The allocator chooses those that a shard gives up.
  *
- * <p>A number that an operator has set applies until it is reset. Any other stays as it is while it
- * lies between the lowest and the highest declaration. So a canary changes nothing, and no node
- * that comes and goes makes a number swing. A node that declares no replicas at all may be unable
- * to run beside others, and so takes each shard back to one.
+ * <p>A number that an operator has set applies until it is reset, or a release declares it. Any
+ * other stays as it is while it lies between the lowest and the highest declaration. So a canary
+ * changes nothing, and no node that comes and goes makes a number swing. A node that declares no
+ * replicas at all may be unable to run beside others, and so takes each shard back to one.
  */
 public final class ServiceReplicas {
   private static final PerShard ONE = PerShard.all(1);
@@ -79,10 +80,15 @@ public final class ServiceReplicas {
       ReplicaTable table = table();
       PerShard lowest = declared(Math::min);
       PerShard highest = declared(Math::max);
-      renumber(
+      PerShard declared =
           perShard(shard ->
-              Math.clamp(table.declared().get(shard), lowest.get(shard), highest.get(shard))),
-          table.requested());
+              Math.clamp(table.declared().get(shard), lowest.get(shard), highest.get(shard)));
+      IntPredicate isAdopted =
+          shard ->
+              declared.get(shard) != table.declared().get(shard)
+                  && declared.get(shard) == table.requested().get(shard);
+      renumber(
+          declared, perShard(shard -> isAdopted.test(shard) ? 0 : table.requested().get(shard)));
     }
     if (map.hasReplicas()) {
       grow(isAnyWithout);

@@ -219,6 +219,18 @@ class ReplicaNumbersTest {
   }
 
   @Test
+  void aReleaseThatDeclaresAnOperatorsNumberTakesItOver() {
+    start(/* replicas= */ 2);
+    scene.requestReplicas(TRAIN, /* replicas= */ 3, /* shards...= */ 0);
+    scene.requestReplicas(TRAIN, /* replicas= */ 1, /* shards...= */ 1);
+
+    rollingUpdate(withReplicas(3), () -> assertReplicas(3, 1));
+
+    assertReplicas(3, 1);
+    assertThat(shards()).map(ServiceStatus.Shard::isOverridden).containsExactly(false, true);
+  }
+
+  @Test
   void anOperatorsNumberIsStoredWhenItIsAccepted() {
     start(/* replicas= */ 2);
     ChangeReply reply = scene.requestReplicas(TRAIN, /* replicas= */ 3, /* shards...= */ 1);

@@ -57,14 +57,15 @@ public final class Rules {
           always(new CandidateRule()),
           always(new PhaseRule()),
           always(new TrustRule()),
-          only(new PriorityRule(), PREEMPT), only(new RetirementRule(), MAKE_ROOM, PREEMPT, TRIAL, SPREAD, BALANCE, PROBE),
+          only(new PriorityRule(), PREEMPT),
+          only(new RetirementRule(), MAKE_ROOM, PREEMPT, TRIAL, SPREAD, BALANCE, PROBE),
           only(new RescueRule(), RESCUE, CONTINUE),
           only(new SlowLoadRule(), OVERTAKE),
           only(new BrokenShardRule(), MAKE_ROOM, PREEMPT, SPREAD, BALANCE, PROBE),
           only(new TrialRule(), SPREAD, BALANCE, PROBE),
           only(new ZoneRule(), SPREAD, BALANCE, PROBE),
           only(new FilesRule(), SWAP, SPREAD, BALANCE),
-          only(new ResizeRule(), BALANCE),
+          only(new ResizeRule(), BALANCE, PROBE),
           only(new CalmRule(), BALANCE, PROBE));
 
   private static final Map<Purpose, List<Rule>> BY_PURPOSE = new EnumMap<>(Purpose.class);
