@@ -1,28 +1,8 @@
 package io.rankmesh.internal.service;
 
-import akka.actor.Address;
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Behavior;
-import akka.actor.typed.javadsl.Adapter;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.Cluster;
-import akka.cluster.Cluster$;
-import akka.cluster.ClusterEvent;
-import akka.cluster.ClusterEvent.ClusterDomainEvent;
-import akka.cluster.ClusterEvent.MemberEvent;
-import akka.cluster.ClusterEvent.MemberExited;
-import akka.cluster.ClusterEvent.MemberLeft;
-import akka.cluster.ClusterEvent.MemberRemoved;
-import akka.cluster.ClusterEvent.ReachabilityEvent;
-import akka.cluster.ClusterEvent.UnreachableMember;
-import akka.cluster.UniqueAddress;
-import akka.remote.FailureDetectorRegistry;
-import io.rankmesh.MeshRoles;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.MemberUnavailable;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.ProcInfo;
 import io.rankmesh.admin.WorldCause;
 import io.rankmesh.internal.cache.CachedRank;
@@ -59,11 +39,9 @@ import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.WorldId;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -87,14 +65,8 @@ public final class ServiceClient implements Directory, ObservedService {
   private final Backlog backlog = new Backlog();
   private final WorldWatch watch;
   private final Router router;
-  private final boolean isInCluster;
+  private final NodeLiveness nodes;
   private final Map<Integer, ReplicaSet> shards = new ConcurrentHashMap<>();
-
-  /** The uids of the nodes that have left the cluster, but still have ranks in the cached world. */
-  private final Set<Long> departed = ConcurrentHashMap.newKeySet();
-
-  /** The nodes that the cluster reports as unreachable, by their uids. */
-  private final Map<Long, Address> unreachable = new ConcurrentHashMap<>();
 
   private ServiceClient(ControlPlaneClient client, WorldId id, ShardMap expected) {
     this.id = id;
@@ -102,7 +74,7 @@ public final class ServiceClient implements Directory, ObservedService {
     this.expected = expected;
     this.watch = WorldWatch.ofName(client, id);
     this.router = Router.get(client.system());
-    this.isInCluster = cluster().isPresent();
+    this.nodes = new NodeLiveness(watch, router, this::refresh);
   }
 
   /**
@@ -115,7 +87,7 @@ public final class ServiceClient implements Directory, ObservedService {
     service.watch.add(service::onChange);
     ServiceTelemetry.get(client.system()).add(service);
     service.watch.start();
-    service.cluster().ifPresent(service::followNodes);
+    service.nodes.start();
     UnfinishedWork.get(client.system()); // flushes the outbox when the node shuts down
     Futures.always(client.pending(), service.router.outbox()::close);
     return service;
@@ -132,89 +104,6 @@ public final class ServiceClient implements Directory, ObservedService {
   public static boolean isService(WorldClient world) {
     return of(world).isPresent()
         || Environment.Service.LABEL.matches(world.watch().state().summary().labels());
-  }
-
-  private Optional<Cluster> cluster() {
-    ActorSystem<?> system = watch.client().system();
-    // With another provider, hasExtension would repeat the error of any earlier Cluster.get.
-    return system.settings().config().getString("akka.actor.provider").equals("cluster")
-            && system.classicSystem().hasExtension(Cluster$.MODULE$)
-        ? Optional.of(Cluster.get(system))
-        : Optional.empty();
-  }
-
-  private void followNodes(Cluster cluster) {
-    ActorRef<ClusterDomainEvent> listener =
-        watch
-            .client()
-            .start(
-                Behaviors.receive(ClusterDomainEvent.class)
-                    .onMessage(MemberEvent.class, this::onDeparture)
-                    .onMessage(ReachabilityEvent.class, this::onReachability)
-                    .build(),
-                "nodes");
-    cluster.subscribe(
-        Adapter.toClassic(listener),
-        ClusterEvent.initialStateAsEvents(),
-        MemberLeft.class,
-        MemberExited.class,
-        MemberRemoved.class,
-        ReachabilityEvent.class);
-  }
-
-  private Behavior<ClusterDomainEvent> onReachability(ReachabilityEvent event) {
-    UniqueAddress node = event.member().uniqueAddress();
-    if (event instanceof UnreachableMember) {
-      unreachable.put(node.longUid(), node.address());
-    } else {
-      unreachable.remove(node.longUid());
-    }
-    return Behaviors.same();
-  }
-
-  /**
-   * Returns whether messages should wait instead of going to a proc whose node may have crashed,
-   * which would leave their outcomes unknown. The control plane may be unable to report that crash.
-   * So a client outside the cluster also looks at its link, and a node of the cluster only at the
-   * failure detector. Such a node goes on sending to one whose heartbeats it receives itself.
-   */
-  private boolean isUnreachable(ProcInfo proc) {
-    if (!isInCluster) {
-      return proc.health() instanceof ProcHealth.Unreachable
-          || router.links().isSilent(proc.node());
-    }
-    Address node = unreachable.isEmpty() ? null : unreachable.get(proc.incarnation().nodeUid());
-    if (node == null) {
-      return false;
-    }
-    FailureDetectorRegistry<Address> heartbeats = cluster().orElseThrow().failureDetector();
-    return !heartbeats.isMonitoring(node) || !heartbeats.isAvailable(node);
-  }
-
-  /**
-   * Holds the messages for the ranks of a node that has left. The cached world may miss their move,
-   * because a control plane that has just taken over does not know this subscriber yet.
-   */
-  private Behavior<ClusterDomainEvent> onDeparture(MemberEvent event) {
-    Set<Long> hosts =
-        watch
-            .state()
-            .ranks()
-            .flatMap(rank -> rank.live().stream())
-            .map(proc -> proc.incarnation().nodeUid())
-            .collect(Collectors.toSet());
-    long node = event.member().uniqueAddress().longUid();
-    departed.retainAll(hosts);
-    if (hosts.contains(node)) {
-      if (!(event instanceof MemberLeft)) {
-        departed.add(node);
-      }
-      refresh();
-    }
-    if (event instanceof MemberRemoved) {
-      unreachable.remove(node);
-    }
-    return Behaviors.same();
   }
 
   public ServiceLayout layout() {
@@ -345,8 +234,7 @@ public final class ServiceClient implements Directory, ObservedService {
   }
 
   private Optional<ProcInfo> running(CachedRank rank) {
-    return rank.live()
-        .filter(proc -> !departed.contains(proc.incarnation().nodeUid()) && !isUnreachable(proc));
+    return rank.live().filter(nodes::isAvailable);
   }
 
   public WorldClient world() {
@@ -381,7 +269,7 @@ public final class ServiceClient implements Directory, ObservedService {
   public Location locate(ActorId member) {
     CachedWorld world = watch.state();
     if (!world.isCreated()) {
-      return new Location.ComingBack(!isAlone());
+      return new Location.ComingBack(!nodes.isAlone());
     }
     Optional<FailureCause> conflict = conflictWith(world);
     if (conflict.isPresent()) {
@@ -431,14 +319,6 @@ public final class ServiceClient implements Directory, ObservedService {
         .thenApply(world -> world.orElseGet(() -> watch.state().toSnapshot()).service());
   }
 
-  /** Returns whether this node is a host, and its cluster has no other node. */
-  private boolean isAlone() {
-    return cluster()
-        .filter(
-            own -> own.selfMember().hasRole(MeshRoles.HOST) && own.state().members().size() <= 1)
-        .isPresent();
-  }
-
   @Override
   public String nameOf(ActorId member) {
     Optional<ProcInfo> proc = watch.state().rank(member.owner().rank().value()).proc();
@@ -459,7 +339,7 @@ public final class ServiceClient implements Directory, ObservedService {
               world
                   .rank(rank)
                   .live()
-                  .filter(this::isUnreachable)
+                  .filter(nodes::isUnreachable)
                   .map(proc -> "its node " + proc.node() + " is unreachable"))
           .orElseGet(() -> new RankLocations(world).whyUnavailable(member));
     }

@@ -186,7 +186,8 @@ final class ServiceSimulation implements Seeds.History {
 
   /**
    * Lets one more host join the quiet mesh. A rank that the host gets may displace one other rank,
-   * to keep the zones apart or to make room.
+   * to keep the zones apart or to make room. A large rank counts as the small ones that fit into
+   * its place.
    */
   private void countLoadsOfAJoin() {
     int before = hosts().stream().mapToInt(host -> host.procs().size()).sum();
@@ -196,10 +197,14 @@ final class ServiceSimulation implements Seeds.History {
     settle();
     checkFinalState();
     int added = hosts().stream().mapToInt(host -> host.procs().size()).sum() - before;
-    int taken =
+    Application.Service service = application.services.getFirst();
+    long taken =
         hosts().stream()
             .filter(host -> !old.contains(host))
-            .mapToInt(host -> host.procs().size())
+            .flatMap(host -> host.procs().stream())
+            .mapToLong(proc ->
+                Math.ceilDiv(
+                    Math.max(1, service.bytesOf(proc.rank())), Math.max(1, service.bytes().min())))
             .sum();
     check(
         application.loads <= 2 * (taken + Math.abs(added)),
