@@ -215,7 +215,7 @@ public final class ServiceSpec<M> {
    *
    * @param replicas at least 1, and at most 10,000 for all shards together
    * @throws IllegalArgumentException if the number is outside that range, or the shape has a
-   *     dimension called {@code replica}
+   *     dimension called "replica"
    */
   public ServiceSpec<M> withReplicas(int replicas) {
     return withReplicas(_ -> replicas);

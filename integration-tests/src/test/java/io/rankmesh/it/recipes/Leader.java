@@ -28,7 +28,8 @@ final class Leader {
             lease.write(term.getAsLong(), duty);
           }
         } catch (SQLException | RuntimeException e) {
-          LOG.warn("shard {}: can't lead; trying again", lease.shard(), e);
+          LOG.warn("shard {}: can't lead; letting the others try", lease.shard(), e);
+          Thread.sleep(lease.duration().multipliedBy(2));
         }
         Thread.sleep(Duration.ofSeconds(1));
       }

@@ -30,6 +30,7 @@ record Lease(DataSource database, int shard, Duration duration, String owner) {
         """;
     try (Connection connection = database.getConnection();
         PreparedStatement claim = connection.prepareStatement(sql, new String[] {"term"})) {
+      connection.setAutoCommit(true);
       claim.setString(1, owner);
       claim.setString(2, owner);
       claim.setLong(3, duration.toSeconds());

@@ -28,7 +28,7 @@ final class VersionedIndex {
 
   static ServiceSpec<Count> spec(int schema, List<String> database) {
     Preparation<List<String>> load =
-        Preparation.of(shard -> build(schema, shard, database), Duration.ofMinutes(2));
+        Preparation.of(at -> build(schema, at, database), Duration.ofMinutes(2));
     return ServiceSpec.of(
             "index-v" + schema, "shard=2", Count.class, load, (_, words) -> member(schema, words))
         .withReplicas(2);

@@ -91,7 +91,7 @@ final class ReplicaChecker {
     check(
         requested(now, shard) == expected
             || isAdopted
-            || requested(now, shard) == requested(before, shard) && request.isEmpty(),
+            || (requested(now, shard) == requested(before, shard) && request.isEmpty()),
         "the request for shard %s of %s has changed from %s to %s",
         shard,
         world.id(),

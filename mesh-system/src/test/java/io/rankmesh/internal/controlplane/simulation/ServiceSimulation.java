@@ -427,8 +427,7 @@ final class ServiceSimulation implements Seeds.History {
       for (SimulatedHost host : hosts()) {
         check(
             host.services.report().get(world.world()).isReady()
-                || application.service(world.world()).bytes().min()
-                    > host.services.resources.capacityBytes(),
+                || host.services.isTooSmallFor(world.world()),
             "%s is not ready for %s",
             host,
             world.world());

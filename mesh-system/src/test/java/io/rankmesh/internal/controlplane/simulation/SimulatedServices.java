@@ -151,7 +151,10 @@ final class SimulatedServices {
         .sum();
   }
 
-  /** Returns the memory of the values that never close. */
+  /** Returns whether no shard of a service fits here, which keeps the node from becoming ready. */
+ boolean isTooSmallFor(WorldId service) { return services.get(service).spec.bytes().min() > resources.capacityBytes(); }
+
+/** Returns the memory of the values that never close. */
   long lostBytes() {
     return services.values().stream()
         .flatMapToLong(it -> it.unclosed.stream().mapToLong(it.spec::bytesOf))

@@ -270,7 +270,7 @@ public final class ServiceMoves {
   }
 
   /** Warns when shards begin to have no place for any replica. A missing second one is no news. */
-  private static void warnOfLostShards(WorldState world, WorldCause.Unplaced cause, Plan plan) {
+  private void warnOfLostShards(WorldState world, WorldCause.Unplaced cause, Plan plan) {
     IntPredicate isRefused =
         rank -> plan.obstacles().get(rank) instanceof Ruling.No && !hasProcess(world, rank);
     ShardMap shards = ServiceMembers.of(world).shards();
@@ -284,8 +284,9 @@ public final class ServiceMoves {
             .toArray();
     if (!cause.isTemporary() && lost.length > 0) {
       RankSet ranks = RankSet.of(IntStream.of(lost));
-      String warning =
-          "its shard is down: " + new WorldCause.Unplaced(ranks, cause.reason(), false);
+      RankSet down = RankSet.of(ranks.stream().map(shards.layout()::shardOf));
+      String warning = "has no place, so %s down: %s".formatted(down.size() == 1 ? "shard " + down + " is" : "the shards " + down + " are", cause.reason().explanation(Optional.empty()));
+      state.emit(new Effect.LogService(world.id(), System.Logger.Level.WARNING, world.id().proc(lost[0]) + " " + warning));
       world.publish(
           new WorldUpdate.Notice(new WorldEvent.ProcWarning(world.id().proc(lost[0]), warning)));
     }

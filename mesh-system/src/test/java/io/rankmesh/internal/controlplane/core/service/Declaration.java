@@ -9,6 +9,8 @@ import java.util.Optional;
 public record Declaration(ServiceLayout layout, Optional<PerShard> replicas) {
 
   /**
+   * Returns the declaration for a world.
+   *
    * @param ranks the shape of the service's world: {@code replica=2,shard=6} stands for six shards
    *     and {@code withReplicas(2)}, and {@code shard=6} for a declaration without replicas
    */

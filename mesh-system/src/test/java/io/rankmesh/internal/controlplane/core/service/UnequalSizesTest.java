@@ -44,7 +44,7 @@ class UnequalSizesTest {
    * @param groups such as "ab c", in which a and b join together, and c when they are at rest
    */
   private void nodesJoin(String groups) {
-    for (String group : groups.split(" ")) {
+    for (String group : groups.split(" ", -1)) {
       hosts.nodesJoin(services, VERSION_1, group.split(""));
     }
   }

@@ -177,8 +177,8 @@ public final class Host {
     double unit = service.largestWeight();
     double lower = (Math.floor(fairLoad() / unit) - 0.25) * unit;
     double upper = lower + 1.5 * unit;
-    double before = someLoad - Math.clamp(someLoad, lower, upper);
-    double after = someLoad + added - Math.clamp(someLoad + added, lower, upper);
+    double before = someLoad - Math.clamp((double) someLoad, lower, upper);
+    double after = someLoad + added - Math.clamp((double) (someLoad + added), lower, upper);
     return (after - before) * (after + before) / size;
   }
 
