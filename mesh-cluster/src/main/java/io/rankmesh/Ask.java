@@ -2,25 +2,13 @@ package io.rankmesh;
 
 import akka.Done;
 import io.rankmesh.internal.ask.AskMessages;
-import io.rankmesh.internal.ask.AskTelemetry;
 import io.rankmesh.internal.ask.AskTimeout;
-import io.rankmesh.internal.ask.Fanout;
-import io.rankmesh.internal.ask.Gather;
 import io.rankmesh.internal.ask.ReplySink;
-import io.rankmesh.internal.ask.TerminationSink;
-import io.rankmesh.internal.concurrent.Callbacks;
-import io.rankmesh.internal.messaging.Receivers;
-import io.rankmesh.internal.proc.lifecycle.LocalProcs;
-import io.rankmesh.internal.service.ReplicaBroadcast;
-import io.rankmesh.internal.service.ReplicaRead;
-import io.rankmesh.internal.service.ServiceClient;
 import io.rankmesh.internal.service.ShardReceivers;
-import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.topology.ValueMesh;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BinaryOperator;
@@ -174,21 +162,7 @@ public final class Ask<R> {
       throw new IllegalStateException(
           mesh + ": a read asks only one replica of each shard; remove asReplicaRead()");
     }
-    Receivers receivers = mesh.members();
-    ReplySink<SortedMap<Integer, Reply<R>>, List<ReplicaReply<R>>> sink =
-        ReplySink.gather(mesh.size(), all -> shards.byReplica(all.valuesOrThrow()));
-    Trace caller = Trace.current();
-    Optional<AskTelemetry> telemetry = AskTelemetry.start(mesh.world(), receivers, caller);
-    ReplicaBroadcast<R, List<ReplicaReply<R>>> broadcast =
-        ReplicaBroadcast.byReplica(receivers, sink);
-    ReplySink<R, List<ReplicaReply<R>>> result =
-        new TerminationSink<>(mesh.world().lifetime(), broadcast);
-    return send(
-        receivers,
-        caller,
-        broadcast,
-        telemetry.map(it -> it.ofResult(result)).orElse(result),
-        telemetry);
+    return sender().gatherReplicas(shards);
   }
 
   /**
@@ -233,48 +207,11 @@ public final class Ask<R> {
   }
 
   private <T> CompletableFuture<T> ask(ReplySink<R, T> replies) {
-    ReplySink<R, T> result = new TerminationSink<>(mesh.world().lifetime(), replies);
-    Trace caller = Trace.current();
-    Receivers receivers = mesh.members();
-    Optional<AskTelemetry> telemetry = AskTelemetry.start(mesh.world(), receivers, caller);
-    ReplySink<R, T> observed = telemetry.map(it -> it.ofResult(result)).orElse(result);
-    if (mesh.shards.isEmpty()) {
-      return send(receivers, caller, Fanout.ALL, observed, telemetry);
-    }
-    ReplySink<R, T> sink = mesh.shards.get().namingShards(observed);
-    if (isReplicaRead) {
-      ServiceClient service = mesh.shards.get().service();
-      ReplicaRead<R, T> read =
-          new ReplicaRead<>(
-              receivers, service::replicasOf, service::servingNode, service::isFailing, sink);
-      return send(receivers, caller, read, read, telemetry);
-    } else if (!receivers.hasReplicas()) {
-      return send(receivers, caller, Fanout.ALL, sink, telemetry);
-    }
-    ReplicaBroadcast<R, T> broadcast = ReplicaBroadcast.byShard(receivers, sink);
-    return send(receivers, caller, broadcast, broadcast, telemetry);
+    return sender().send(replies, isReplicaRead);
   }
 
-  private <T> CompletableFuture<T> send(
-      Receivers receivers,
-      Trace caller,
-      Fanout fanout,
-      ReplySink<R, T> sink,
-      Optional<AskTelemetry> telemetry) {
-    return Gather.ask(
-        mesh.world(),
-        caller.wrap(Callbacks.threads()),
-        new Gather.Request<>(
-            receivers,
-            receivers.hasReplicas()
-                ? messages.byGroup(receivers.groups().orElseThrow()::groupOf)
-                : messages,
-            timeout,
-            idleTimeout.orElse(timeout),
-            LocalProcs.currentActor(),
-            fanout,
-            sink,
-            telemetry));
+  private AskSender<R> sender() {
+    return new AskSender<>(mesh, messages, timeout, idleTimeout.orElse(timeout));
   }
 
   /** Receives replies as they arrive. Called with one reply at a time. */

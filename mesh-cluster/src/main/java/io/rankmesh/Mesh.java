@@ -319,7 +319,9 @@ public final class Mesh implements Extension, AutoCloseable {
   public <M> ActorMesh<M> service(ServiceSpec<M> spec) {
     ServiceSpec<?> first = services.declare(spec);
     ServiceClient service = services.of(first);
-    node.ifPresent(own -> own.declare(first));
+    node.ifPresent(own ->
+        own.declare(
+            first.replicas().isPresent() ? first.withAdmission(service::whenRequired) : first));
     return handle(service, spec.messages());
   }
 

@@ -11,7 +11,6 @@ import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.protocol.Change;
-import io.rankmesh.internal.protocol.service.ShardMap;
 import io.rankmesh.internal.service.ServiceClient;
 import io.rankmesh.internal.supervision.MemberSpawner;
 import io.rankmesh.protocol.routing.Payload;
@@ -262,16 +261,11 @@ public sealed class WorldSlice permits World {
    * @param messages type of the messages that the actors accept; other messages are returned
    *     ({@link ActorMesh#withReturnHandler})
    * @throws IllegalStateException for the members of a service with replicas, each of which would
-   *     count as a shard; use {@link Mesh#service(String, Class)}
+   *     count as a shard; use {@link Mesh#service(String, Class)}. The handle throws it too, if the
+   *     service gets replicas later.
    */
   public <M> ActorMesh<M> actors(String name, Class<M> messages) {
-    if (ServiceClient.of(client).isEmpty()
-        && name.equals(id().name())
-        && client.watch().state().shards().filter(ShardMap::hasReplicas).isPresent()) {
-      throw new IllegalStateException(
-          "service %s: its ranks are replicas; get a handle to its shards from mesh.service(name, messages)"
-              .formatted(id()));
-    }
+
     // A service runs on its whole world. A spawn may cover any slice.
     Optional<Slice> whole =
         ServiceClient.isService(client) ? Optional.of(Slice.all(slice.base())) : Optional.empty();

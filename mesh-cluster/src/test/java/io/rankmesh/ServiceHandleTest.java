@@ -16,6 +16,7 @@ import io.rankmesh.testing.Waiting;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
@@ -39,8 +40,10 @@ class ServiceHandleTest {
     local = LocalMesh.start(/* hosts= */ 2, ConfigFactory.empty());
   }
 
+  /** Declares no replicas for the number 0. */
   private ServiceSpec<Query> spec(String name, int replicas) {
-    return ServiceSpec.of(
+    ServiceSpec<Query> spec =
+        ServiceSpec.of(
             name,
             "shard=2",
             Query.class,
@@ -49,8 +52,8 @@ class ServiceHandleTest {
                   asked.add(spawn.rank() + "/" + spawn.replica());
                   query.replyTo().tell(spawn.rank());
                   return Behaviors.same();
-                }))
-        .withReplicas(replicas);
+                }));
+    return replicas == 0 ? spec : spec.withReplicas(replicas);
   }
 
   private void runWithTwoReplicas(String name) {
@@ -101,7 +104,7 @@ class ServiceHandleTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 3})
+  @ValueSource(ints = {0, 1, 3})
   @DisplayName("AM-17: the first messages of a node reach the real replicas, whatever it declares")
   void theFirstMessagesReachTheRealReplicas(int declared) {
     String name = "declared" + declared;
@@ -112,11 +115,20 @@ class ServiceHandleTest {
     ActorMesh<Query> index =
         attach().service(spec(name, declared)).withReturnHandler(returned::add);
     var delivered = index.deliver(cast);
-    var replies = index.ask(Integer.class, Query::new).gather();
-
+    AtomicInteger created = new AtomicInteger();
+    var replies =
+        index
+            .ask(
+                Integer.class,
+                to -> {
+                  created.incrementAndGet();
+                  return new Query(to);
+                })
+            .gather();
     get(delivered);
     assertThat(get(replies).valuesOrThrow().values()).containsExactly(0, 1);
     assertThat(asked).hasSize(8).containsOnly("0/0", "0/1", "1/0", "1/1");
     assertThat(returned).isEmpty();
+    assertThat(created).hasValue(1);
   }
 }

@@ -16,7 +16,9 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.IntToLongFunction;
 import java.util.function.IntUnaryOperator;
 
@@ -59,6 +61,7 @@ public final class ServiceSpec<M> {
     PerShard memoryPerRank = PerShard.all(0);
     Optional<LocalShards> localShards = Optional.empty();
     Duration returnTimeout = Duration.ZERO;
+    IntFunction<CompletableFuture<?>> admission = _ -> CompletableFuture.completedFuture(null);
 
     Options<M> copy() {
       Options<M> copy = new Options<>();
@@ -68,6 +71,7 @@ public final class ServiceSpec<M> {
       copy.memoryPerRank = memoryPerRank;
       copy.localShards = localShards;
       copy.returnTimeout = returnTimeout;
+      copy.admission = admission;
       return copy;
     }
   }
@@ -391,6 +395,27 @@ public final class ServiceSpec<M> {
 
   public Optional<Preparation<?>> preparation() {
     return preparation;
+  }
+
+  /**
+   * Returns a copy whose members start only when their {@link #admission} has completed.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public ServiceSpec<M> withAdmission(IntFunction<CompletableFuture<?>> ofRank) {
+    return with(copy -> copy.admission = ofRank);
+  }
+
+  /**
+   * Completes when senders wait for a rank, so that its member misses nothing after it has caught
+   * up.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public CompletableFuture<?> admission(int rank) {
+    return options.admission.apply(rank);
   }
 
   /**

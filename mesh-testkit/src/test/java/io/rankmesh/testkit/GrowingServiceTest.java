@@ -31,6 +31,7 @@ import io.rankmesh.service.ServiceSpec;
 import io.rankmesh.service.ServiceStatus;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.SliceName;
+import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,9 @@ class GrowingServiceTest {
   /** Each load waits for it. */
   private volatile CompletableFuture<String> data = CompletableFuture.completedFuture("");
 
+  /** Each start of a member waits for it, as for a catch-up. */
+  private volatile CompletableFuture<?> catchUp = CompletableFuture.completedFuture(null);
+
   sealed interface Command extends MeshSerializable {}
 
   record Put(int number) implements Command {}
@@ -86,10 +90,12 @@ class GrowingServiceTest {
   @AfterEach
   void stop() {
     isOver.set(true);
+    catchUp.complete(null);
     data.complete("");
     mesh.close();
   }
 
+  /** Declares no replicas for the number 0. */
   private ServiceSpec<Command> spec(int replicas) {
     Disk disk = new Disk(ConcurrentHashMap.newKeySet());
     disks.add(disk);
@@ -101,15 +107,17 @@ class GrowingServiceTest {
               return data.get();
             },
             Duration.ofDays(1));
-    return ServiceSpec.of("index", "shard=2", Command.class, load, (spawn, _) -> member(spawn))
-        .withReplicas(replicas)
-        .withLocalShards(disk);
+    ServiceSpec<Command> spec =
+        ServiceSpec.of("index", "shard=2", Command.class, load, (spawn, _) -> member(spawn))
+            .withLocalShards(disk);
+    return replicas == 0 ? spec : spec.withReplicas(replicas);
   }
 
   private Behavior<Command> member(SpawnContext spawn) {
     String name = spawn.rank() + "/" + spawn.replica();
     List<Integer> numbers = new CopyOnWriteArrayList<>();
     received.put(name, numbers);
+    catchUp.join();
     return Behaviors.receiveMessage(command -> {
       switch (command) {
         case Query query -> query.replyTo().tell(spawn.rank());
@@ -245,8 +253,9 @@ class GrowingServiceTest {
   }
 
   @Test
-  @DisplayName("AM-18: no message waits for a new replica, which still gets all in order")
-  void noMessageWaitsForANewReplica() {
+  @DisplayName(
+      "AM-18: no message waits for a new replica while it loads, and each does once its member starts")
+  void messagesWaitForANewReplicaOnlyOnceItHasLoaded() {
     IntStream.range(0, 2).forEach(_ -> join(/* version= */ 1, /* replicas= */ 1));
     ActorMesh<Command> index = frontEnd();
     awaitReplicas(index, 1, 1);
@@ -266,10 +275,17 @@ class GrowingServiceTest {
     assertThat(get(index.status()).worst()).isInstanceOf(Status.Running.class);
     read(index);
 
+    catchUp = new CompletableFuture<>();
     data.complete("");
+    Waiting.until("the new members", () -> received.size() == 4);
+    CompletableFuture<?> delivered = frontEnd().deliver(new Put(100));
+    var replies = query(index).gatherReplicas();
+    get(query(index.replica(0)).barrier());
+    assertThat(delivered).isNotDone();
 
-    Waiting.untilAsserted(
-        () -> assertThat(received.values()).hasSize(4).allMatch(numbers -> numbers.size() == 100));
+    catchUp.complete(null);
+    assertThat(get(replies)).hasSize(4);
+    assertThat(received.values()).allMatch(numbers -> numbers.getLast() == 100);
     assertThat(violations).isEmpty();
   }
 
@@ -278,11 +294,13 @@ class GrowingServiceTest {
   void aReleaseChangesTheReplicas() {
     List<ActorSystem<?>> first =
         List.of(
-            join(/* version= */ 1, /* replicas= */ 1), join(/* version= */ 1, /* replicas= */ 1));
+            join(/* version= */ 1, /* replicas= */ 0), join(/* version= */ 1, /* replicas= */ 0));
     ActorMesh<Command> index = frontEnd();
     awaitReplicas(index, 1, 1);
     CompletableFuture<?> traffic = sendAllKinds(index);
 
+    ActorMesh<Command> byRank =
+        get(mesh.mesh().world(new WorldId("index"))).actors("index", Command.class);
     List<ActorSystem<?>> second =
         List.of(
             join(/* version= */ 2, /* replicas= */ 2), join(/* version= */ 2, /* replicas= */ 2));
@@ -291,8 +309,11 @@ class GrowingServiceTest {
     mesh.leave(first.getLast());
     awaitReplicas(index, 2, 2);
 
+    Waiting.untilAsserted(() ->
+        assertThatThrownBy(() -> byRank.ask(Integer.class, Query::new).gather())
+            .hasMessageContaining("mesh.service(name, messages)"));
     for (ActorSystem<?> old : second) {
-      join(/* version= */ 3, /* replicas= */ 1);
+      join(/* version= */ 3, /* replicas= */ 0);
       mesh.leave(old);
     }
     awaitReplicas(index, 1, 1);

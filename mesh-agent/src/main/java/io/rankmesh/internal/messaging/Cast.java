@@ -1,5 +1,7 @@
 package io.rankmesh.internal.messaging;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.Done;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.error.Throwables;
@@ -21,11 +23,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serialized messages for many receivers, ready to be sent as one envelope for each. Receivers on
@@ -38,6 +42,10 @@ public final class Cast {
   private final List<Message> messages =
       new ArrayList<>(); // one for all receivers, or one for each
   private long payloadBytes;
+
+  /** Present only for a copy, which can be withdrawn. */
+  private @Nullable List<Receipt> sent;
+
   private Outbox.Bodies onOtherNode = (position, node) -> Optional.empty();
 
   /** The two bodies of a message: one for receivers on this node, and one for all others. */
@@ -96,6 +104,25 @@ public final class Cast {
                 ? Optional.empty()
                 : Optional.of(router.serialize(messageOf.apply(position, node)));
     return cast;
+  }
+
+  /**
+   * Returns a copy for any receivers, which has only the serialized message, and can be {@linkplain
+   * #withdraw withdrawn}. A cast with a message for each receiver must keep its receivers.
+   */
+  public Cast copyFor(Receivers others) {
+    Cast copy = new Cast(router, others);
+    messages.forEach(
+        message -> copy.messages.add(new Message(message.elsewhere(), message.elsewhere())));
+    copy.payloadBytes = payloadBytes;
+    copy.onOtherNode = onOtherNode;
+    copy.sent = new CopyOnWriteArrayList<>();
+    return copy;
+  }
+
+  /** Returns the envelopes of a {@linkplain #copyFor copy} that still wait. */
+  public void withdraw() {
+    requireNonNull(sent).forEach(Receipt::withdraw);
   }
 
   private void add(Object message, Payload payload) {
@@ -231,6 +258,9 @@ public final class Cast {
         router
             .outbox()
             .post(receivers, located.locations(), positions, envelopes, this::bodyOn, onOtherNode);
+    if (sent != null) {
+      sent.addAll(receipts);
+    }
     for (int i = 0; i < positions.length; i++) {
       if (receivers.isDispensable(positions[i])) {
         receivers

@@ -8,9 +8,11 @@ import io.rankmesh.service.MemberState;
 import io.rankmesh.service.ServiceStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * How far some shards of a service are from the numbers of replicas that they should have.
@@ -31,6 +33,12 @@ record ScaleProgress(
             .filter(shard -> selected.orElse(shard.index()) == shard.index())
             .toList();
     Map<Integer, String> held = held(world);
+    Set<Integer> unstoppable = new HashSet<>();
+    for (WorldCause cause : world.problems().others()) {
+      if (cause instanceof WorldCause.CannotStop stop) {
+        unstoppable.add(stop.proc().rank().value());
+      }
+    }
     List<String> obstacles = new ArrayList<>();
     boolean isUnderWay = false;
     int wanted = 0;
@@ -52,9 +60,13 @@ record ScaleProgress(
         }
       }
       serving += Math.min(own, shard.wantedReplicas());
+      long lasting =
+          shard.replicas().stream().filter(replica -> unstoppable.contains(replica.rank())).count();
+      boolean mayShrink = own > 0 && shard.replicas().size() - lasting > shard.wantedReplicas();
       isUnderWay |=
           own + stuck < shard.replicas().size()
-              || shard.replicas().size() != shard.wantedReplicas();
+              || shard.replicas().size() < shard.wantedReplicas()
+              || mayShrink;
     }
     String text =
         "%s%s: %s of %s serving%s"

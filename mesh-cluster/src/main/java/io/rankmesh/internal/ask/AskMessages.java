@@ -10,6 +10,7 @@ import io.rankmesh.internal.messaging.Template;
 import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongConsumer;
@@ -94,6 +95,21 @@ public sealed interface AskMessages<M, R> {
       Prepared prepared = request.prepare(caller);
       onSent.accept(prepared.cast().sizeBytes());
       return prepared;
+    }
+  }
+
+  /** Wraps a request that may be sent again. */
+  record Repeatable<M, R>(
+      AskMessages<M, R> request, RepeatableMessages memory, Consumer<Cast> onPrepared)
+      implements AskMessages<M, R> {
+    @Override
+    public Class<R> replies() {
+      return request.replies();
+    }
+
+    @Override
+    public Prepared prepare(Caller caller) {
+      return memory.prepare(request, caller, onPrepared);
     }
   }
 

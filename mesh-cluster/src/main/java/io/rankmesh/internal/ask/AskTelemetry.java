@@ -150,6 +150,13 @@ public final class AskTelemetry {
     end(isCancelled ? AskOutcome.CANCELLED : AskOutcome.FAILURE, Throwables.message(error));
   }
 
+  /** Reports nothing more, because the ask is sent again. */
+  public void onReplaced() {
+    if (hasEnded.compareAndSet(false, true)) {
+      span.end();
+    }
+  }
+
   private void end(AskOutcome outcome, String failure) {
     if (hasEnded.compareAndSet(false, true)) {
       long nanos = System.nanoTime() - startedAt;

@@ -13,13 +13,16 @@ import io.rankmesh.internal.host.ShutdownTimes;
 import io.rankmesh.internal.messaging.Outbox;
 import io.rankmesh.internal.messaging.Router;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +39,7 @@ public final class UnfinishedWork implements Extension {
   private static final ThreadLocal<RunningHandler> CURRENT_HANDLER = new ThreadLocal<>();
 
   private final Map<CompletionStage<?>, String> warnings = new ConcurrentHashMap<>();
+  private final List<Supplier<CompletableFuture<?>>> flushed = new CopyOnWriteArrayList<>();
   private final Set<RunningHandler> runningHandlers = ConcurrentHashMap.newKeySet();
 
   /** A return handler, or an owner's listeners, while a thread works through the queued calls. */
@@ -65,7 +69,7 @@ public final class UnfinishedWork implements Extension {
     shutdown.addTask(
         CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
         "mesh-outbox",
-        () -> outbox.flush(ShutdownTimes.of(system).overtime()));
+        () -> flush(outbox, ShutdownTimes.of(system).overtime()));
     shutdown.addTask(
         CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "mesh-outbox", outbox::close);
     shutdown.addTask(
@@ -75,6 +79,23 @@ public final class UnfinishedWork implements Extension {
           warn();
           return CompletableFuture.completedFuture(Done.getInstance());
         });
+  }
+
+  private CompletableFuture<Done> flush(Outbox outbox, Duration timeout) {
+    CompletableFuture<Done> all =
+        outbox
+            .flush(timeout)
+            .thenCompose(_ ->
+                Futures.attempt(
+                    CompletableFuture.allOf(
+                        flushed.stream().map(Supplier::get).toArray(CompletableFuture<?>[]::new))))
+            .thenApply(_ -> Done.getInstance());
+    return Background.completeOnTimeout(all, Done.getInstance(), timeout);
+  }
+
+  /** Lets the flush also wait for messages that may be sent again while it runs. */
+  public void flushAlso(Supplier<CompletableFuture<?>> outcomes) {
+    flushed.add(outcomes);
   }
 
   public static UnfinishedWork get(ActorSystem<?> system) {

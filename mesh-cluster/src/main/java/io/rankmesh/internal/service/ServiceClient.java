@@ -1,5 +1,6 @@
 package io.rankmesh.internal.service;
 
+import akka.Done;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.MemberUnavailable;
 import io.rankmesh.admin.Environment;
@@ -15,6 +16,7 @@ import io.rankmesh.internal.client.UnfinishedWork;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldSubscription;
 import io.rankmesh.internal.client.WorldWatch;
+import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.messaging.Directory;
 import io.rankmesh.internal.messaging.Directory.Location;
@@ -22,7 +24,6 @@ import io.rankmesh.internal.messaging.Directory.Location.Restart;
 import io.rankmesh.internal.messaging.Outbox;
 import io.rankmesh.internal.messaging.Receipt;
 import io.rankmesh.internal.messaging.Router;
-import io.rankmesh.internal.protocol.service.PerShard;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.internal.protocol.service.ShardMap;
 import io.rankmesh.internal.service.core.ReplicaSet;
@@ -41,9 +42,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,7 +61,10 @@ public final class ServiceClient implements Directory, ObservedService {
   /** The replicas that this node expects while it does not know the service's world. */
   private final ShardMap expected;
 
-  private volatile @Nullable ShardMap possible; // computed on first use
+  private final ShardMap firstReplicas;
+  private final AtomicBoolean hasAskedForNews = new AtomicBoolean();
+  private final EarlyMessages early = new EarlyMessages();
+  private final Map<Integer, CompletableFuture<Done>> admissions = new ConcurrentHashMap<>();
 
   private final Backlog backlog = new Backlog();
   private final WorldWatch watch;
@@ -72,6 +76,7 @@ public final class ServiceClient implements Directory, ObservedService {
     this.id = id;
     this.layout = expected.layout();
     this.expected = expected;
+    this.firstReplicas = new ShardMap(layout, Optional.empty());
     this.watch = WorldWatch.ofName(client, id);
     this.router = Router.get(client.system());
     this.nodes = new NodeLiveness(watch, router, this::refresh);
@@ -88,7 +93,7 @@ public final class ServiceClient implements Directory, ObservedService {
     ServiceTelemetry.get(client.system()).add(service);
     service.watch.start();
     service.nodes.start();
-    UnfinishedWork.get(client.system()); // flushes the outbox when the node shuts down
+    UnfinishedWork.get(client.system()).flushAlso(service.early::whenRepeated);
     Futures.always(client.pending(), service.router.outbox()::close);
     return service;
   }
@@ -114,26 +119,32 @@ public final class ServiceClient implements Directory, ObservedService {
    * Returns the replicas to which a message goes now. The object stays the same until they change.
    */
   public ShardMap addressees() {
-    return watch.state().isCreated() ? current() : possible();
+    return early.isHolding() ? firstReplicas : current();
+  }
+
+  public EarlyMessages early() {
+    return early;
   }
 
   /**
-   * Returns every replica that a service of which nothing is known may have. The messages for those
-   * that it turns out to lack are dropped.
+   * Completes when this node's messages wait for a rank. Its member may start then: what it finds
+   * when it catches up includes every write that a sender has not waited for.
    */
-  private ShardMap possible() {
-    ShardMap all = possible;
-    if (all == null) {
-      Optional<PerShard> most =
-          expected
-              .table()
-              .map(table ->
-                  PerShard.all(
-                      Math.max(ServiceLayout.MAX_REQUESTED_REPLICAS, table.declared().max())));
-      all = ShardMap.of(layout, most);
-      possible = all;
+  public CompletableFuture<Done> whenRequired(int rank) {
+    CompletableFuture<Done> admission =
+        admissions.computeIfAbsent(rank, _ -> new CompletableFuture<>());
+    if (!admit(rank) && !hasAskedForNews.getAndSet(true)) {
+      refresh();
     }
-    return all;
+    return admission;
+  }
+
+  private boolean admit(int rank) {
+    boolean isDue = watch.state().isCreated() && isRequired(rank);
+    if (isDue) {
+      Optional.ofNullable(admissions.remove(rank)).ifPresent(it -> it.complete(Done.getInstance()));
+    }
+    return isDue;
   }
 
   /**
@@ -167,9 +178,7 @@ public final class ServiceClient implements Directory, ObservedService {
 
   @Override
   public void onDispensable(int rank, Receipt message, long sizeBytes) {
-    if (watch.state().isCreated()) {
-      backlog.add(rank, message, sizeBytes);
-    }
+    backlog.add(rank, message, sizeBytes, AwakeClock.nanos());
   }
 
   /** Returns what this node has learned about the replicas of a rank's shard. */
@@ -247,7 +256,19 @@ public final class ServiceClient implements Directory, ObservedService {
     }
     if (change.changesShards()) {
       router.telemetry().of(id).forEach(ServiceObserver::onReplicasChanged);
-      backlog.retain(current()::isOptional);
+      backlog.retain(current()::isOptional, AwakeClock.nanos());
+      hasAskedForNews.set(false);
+      admissions.keySet().forEach(this::admit);
+    }
+    if (change.before().isCreated() != change.after().isCreated()) {
+      if (!change.after().isCreated()) {
+        early.hold();
+      } else if (current().ranks().equals(firstReplicas.ranks())
+          || conflictWith(change.after()).isPresent()) {
+        early.release();
+      } else {
+        Callbacks.threads().execute(early::repeat);
+      }
     }
     // Tell the links the uid of each proc's node. If a node has restarted at the same
     // address, the link to it is still closed.
@@ -268,7 +289,7 @@ public final class ServiceClient implements Directory, ObservedService {
   @Override
   public Location locate(ActorId member) {
     CachedWorld world = watch.state();
-    if (!world.isCreated()) {
+    if (!world.isCreated() || early.isHolding()) {
       return new Location.ComingBack(!nodes.isAlone());
     }
     Optional<FailureCause> conflict = conflictWith(world);

@@ -3,6 +3,7 @@ package io.rankmesh.internal.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.internal.messaging.Receipt;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -16,9 +17,10 @@ class BacklogTest {
   private final Backlog backlog = new Backlog();
   private final List<Integer> withdrawn = new ArrayList<>();
   private int messages;
+  private long now;
 
   private void add(int rank, int count, long sizeBytes) {
-    IntStream.range(0, count).forEach(_ -> backlog.add(rank, receipt(messages++), sizeBytes));
+    IntStream.range(0, count).forEach(_ -> backlog.add(rank, receipt(messages++), sizeBytes, now));
   }
 
   private Receipt receipt(int number) {
@@ -49,10 +51,25 @@ class BacklogTest {
   }
 
   @Test
-  void emptyMessagesAreLimitedToo() {
-    add(/* rank= */ 3, /* count= */ 10_000, /* sizeBytes= */ 0);
+  @DisplayName(
+      "AM-18: a replica that has loaded for long gets only the messages of the last moment")
+  void oldMessagesGoWhenTheirReplicaBecomesRequired() {
+    add(/* rank= */ 3, /* count= */ 2, /* sizeBytes= */ 0);
+    now += Duration.ofSeconds(2).toNanos();
+    add(/* rank= */ 3, /* count= */ 1, /* sizeBytes= */ 0);
+    assertThat(withdrawn).isEmpty();
 
-    assertThat(withdrawn).hasSizeGreaterThan(5_000);
+    now += Duration.ofSeconds(1).toNanos();
+    backlog.retain(_ -> false, now);
+
+    assertThat(withdrawn).containsExactly(0, 1);
+  }
+
+  @Test
+  void emptyMessagesAreLimitedToo() {
+    add(/* rank= */ 3, /* count= */ 20_000, /* sizeBytes= */ 0);
+
+    assertThat(withdrawn).hasSizeGreaterThan(10_000);
   }
 
   @Test
@@ -60,7 +77,7 @@ class BacklogTest {
     add(/* rank= */ 3, /* count= */ 4, MIB);
     add(/* rank= */ 5, /* count= */ 4, MIB);
 
-    backlog.retain(rank -> rank == 5);
+    backlog.retain(rank -> rank == 5, now);
     add(/* rank= */ 5, /* count= */ 5, MIB);
 
     assertThat(withdrawn).containsExactly(4);

@@ -62,6 +62,8 @@ final class HostedService {
 
   private final Map<ProcIncarnation, Task> used = new HashMap<>();
 
+  private final Map<ProcIncarnation, CompletableFuture<?>> admissions = new HashMap<>();
+
   /** The procs that count as failing because of their preparation, and not of their member. */
   private final Set<ProcIncarnation> unprepared = new HashSet<>();
 
@@ -233,13 +235,18 @@ final class HostedService {
   MemberSetup<?> start(ProcIncarnation proc) {
     members.put(proc, new State.Loading());
     Consumer<State> listener = state -> agent.tell(new ServiceEvent.MemberChanged(proc, state));
+    CompletableFuture<?> admission = spec.admission(rank(proc));
+    if (!admission.isDone()) {
+      admissions.put(proc, admission);
+      reportSoon();
+    }
     if (spec.preparation().isEmpty() && spec.memoryPerRank().max() == 0) {
-      return new MemberSetup<>(spec, Optional.empty(), listener);
+      return new MemberSetup<>(spec, Optional.empty(), admission, listener);
     }
     Task task = Optional.ofNullable(ahead.remove(rank(proc))).orElseGet(() -> prepare(rank(proc)));
     preparations.prioritize(task);
     used.put(proc, task);
-    return new MemberSetup<>(spec, Optional.of(task), listener);
+    return new MemberSetup<>(spec, Optional.of(task), admission, listener);
   }
 
   void change(ProcIncarnation proc, State state) {
@@ -255,6 +262,7 @@ final class HostedService {
   }
 
   void onTerminated(ProcIncarnation proc) {
+    admissions.remove(proc);
     Optional.ofNullable(used.remove(proc)).ifPresent(preparations::release);
     unprepared.remove(proc);
     if (members.remove(proc) != null) {
@@ -300,6 +308,10 @@ final class HostedService {
       PlanId followed, long followedAtNanos, Predicate<ProcIncarnation> isStopping) {
     recordFailures();
     Set<Integer> serving = new HashSet<>();
+    Set<Integer> prepared =
+        ahead.keySet().stream()
+            .filter(rank -> requireNonNull(ahead.get(rank)).value().isDone())
+            .collect(Collectors.toCollection(HashSet::new));
     Map<Integer, String> hung = new HashMap<>();
     Map<Integer, String> stuck = new HashMap<>();
     members.forEach((proc, state) -> {
@@ -308,6 +320,9 @@ final class HostedService {
       } else if (!(state instanceof State.Loading || state instanceof State.Failing)
           && !isStopping.test(proc)) {
         serving.add(rank(proc));
+      }
+      if (awaitsAdmission(proc) && !isStopping.test(proc)) {
+        prepared.add(rank(proc));
       }
       if (state instanceof State.Hung busy) {
         hung.put(rank(proc), busy.activity());
@@ -329,15 +344,19 @@ final class HostedService {
         followed,
         ready.isDone(),
         loads(),
-        ahead.keySet().stream()
-            .filter(rank -> requireNonNull(ahead.get(rank)).value().isDone())
-            .collect(Collectors.toSet()),
+        prepared,
         serving,
         hung,
         members.containsValue(new State.Serving(/* isSettled= */ false)),
         ranksIn(State.Failing.class),
         failures.report(agent.now()),
         stuck);
+  }
+
+  /** Returns whether only the senders, which don't wait for it yet, keep a member from starting. */
+  private boolean awaitsAdmission(ProcIncarnation proc) {
+    return Optional.ofNullable(admissions.get(proc)).filter(it -> !it.isDone()).isPresent()
+        && Optional.ofNullable(used.get(proc)).stream().allMatch(task -> task.value().isDone());
   }
 
   private Loads loads() {

@@ -2,16 +2,27 @@ package io.rankmesh.internal.proc.service;
 
 import io.rankmesh.service.ServiceSpec;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
  * What a proc gets from its host to run the member of a service.
  *
  * @param prepared empty if the member has to wait for neither a preparation nor memory
+ * @param admission completes when the member may start, as in {@link ServiceSpec#admission}
  * @param host receives each change of the member's state
  */
 public record MemberSetup<M>(
-    ServiceSpec<M> service, Optional<PreparedValue> prepared, Consumer<State> host) {
+    ServiceSpec<M> service,
+    Optional<PreparedValue> prepared,
+    CompletableFuture<?> admission,
+    Consumer<State> host) {
+
+  /** Creates the setup of a member that needs no admission. */
+  public MemberSetup(
+      ServiceSpec<M> service, Optional<PreparedValue> prepared, Consumer<State> host) {
+    this(service, prepared, CompletableFuture.completedFuture(null), host);
+  }
 
   /** The state of a member. A quick restart does not change it. */
   public sealed interface State {

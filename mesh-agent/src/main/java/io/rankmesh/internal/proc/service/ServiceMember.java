@@ -132,10 +132,11 @@ public final class ServiceMember<M> {
   /** Starts a member when its value is prepared. Messages wait at their senders until then. */
   public void startWhenPrepared() {
     phase = Phase.PREPARING;
-    if (value().isDone()) {
+    CompletableFuture<?> due = CompletableFuture.allOf(value(), member.admission());
+    if (due.isDone()) {
       start();
     } else {
-      Futures.always(value(), () -> agent.tell(new ProcAgentCommand.StartMember()));
+      Futures.always(due, () -> agent.tell(new ProcAgentCommand.StartMember()));
     }
     timers.startTimerWithFixedDelay(
         new ProcAgentCommand.CheckMember(),

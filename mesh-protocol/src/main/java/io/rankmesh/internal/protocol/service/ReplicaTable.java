@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
  *
  * @param ranks all its ranks. A shard can give up any of its replicas, so there may be gaps.
  * @param optional the ranks for which no request waits, as long as their shard has another one:
- *     they are new, or have had no place, and don't serve yet; or they are being given up
+ *     they are new, or have had no place, and are not prepared yet; or they are being given up
  * @param declared the number of replicas that follows from the declarations of the nodes
  * @param requested the number that an operator has set instead; 0 where there is none
  */

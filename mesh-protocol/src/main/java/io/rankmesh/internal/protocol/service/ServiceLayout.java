@@ -30,12 +30,6 @@ public record ServiceLayout(
   /** The most replicas of all shards together, so that a round of planning stays short. */
   public static final int MAX_RANKS = 10_000;
 
-  /**
-   * The most replicas that an operator can give a shard, unless its nodes declare more. A node that
-   * has yet to learn the state of a service addresses this many.
-   */
-  public static final int MAX_REQUESTED_REPLICAS = 32;
-
   /** The cause and the remedy, for a service with {@link #foreignReplicas}. */
   public static final String FOREIGN_REPLICAS =
       "an earlier Rankmesh runs it with the replicas as a dimension of its shape; stop all nodes before you start those of this version, which keeps the files of the shards, or give the service a new name";

@@ -121,15 +121,21 @@ final class LastingFaults {
             .filter(load -> !fault().hits(load))
             .filter(load -> victims.stream().noneMatch(victim -> isOf(victim, load)))
             .toList();
-    long allowed = fault() instanceof BrokenShard ? 0 : 2 * victims.stream().mapToLong(this::countAsSmallest).sum();
+    long allowed =
+        fault() instanceof BrokenShard
+            ? 0
+            : 2 * victims.stream().mapToLong(this::countAsSmallest).sum();
     check(others.size() <= allowed, "%s has cost loads of other shards: %s", fault(), others);
     mesh.seen.add("loads of a lasting fault counted");
   }
 
-  /** Among shards of unequal sizes, a large one counts as the small ones that fit into its place. */
+  /**
+   * Among shards of unequal sizes, a large one counts as the small ones that fit into its place.
+   */
   private long countAsSmallest(SimulatedProc member) {
     Application.Service service = spec(member.id().world());
-    return Math.ceilDiv(Math.max(1, service.bytesOf(member.rank())), Math.max(1, service.bytes().min()));
+    return Math.ceilDiv(
+        Math.max(1, service.bytesOf(member.rank())), Math.max(1, service.bytes().min()));
   }
 
   /**
@@ -160,7 +166,9 @@ final class LastingFaults {
             problems.add(proc + " does not serve");
           }
         }
-        if (!report.isReady() && !host.services.isTooSmallFor(world.id()) && !mayStall(world, host)) {
+        if (!report.isReady()
+            && !host.services.isTooSmallFor(world.id())
+            && !mayStall(world, host)) {
           problems.add(host + " is not ready for " + world.id());
         }
         if (lacksSpace(host)) {
@@ -204,7 +212,8 @@ final class LastingFaults {
       return servingShards(world.id()).anyMatch(shard -> shard == broken.shard())
           || 2 * serving < spec(world.id()).layout().shards();
     }
-    return lacksSpace(host); }
+    return lacksSpace(host);
+  }
 
   private IntStream servingShards(WorldId service) {
     return hosts.get().stream()

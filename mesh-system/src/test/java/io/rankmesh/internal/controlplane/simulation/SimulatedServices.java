@@ -152,9 +152,11 @@ final class SimulatedServices {
   }
 
   /** Returns whether no shard of a service fits here, which keeps the node from becoming ready. */
- boolean isTooSmallFor(WorldId service) { return services.get(service).spec.bytes().min() > resources.capacityBytes(); }
+  boolean isTooSmallFor(WorldId service) {
+    return services.get(service).spec.bytes().min() > resources.capacityBytes();
+  }
 
-/** Returns the memory of the values that never close. */
+  /** Returns the memory of the values that never close. */
   long lostBytes() {
     return services.values().stream()
         .flatMapToLong(it -> it.unclosed.stream().mapToLong(it.spec::bytesOf))

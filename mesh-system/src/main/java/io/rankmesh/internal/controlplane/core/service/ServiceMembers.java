@@ -74,6 +74,11 @@ public record ServiceMembers(HostPool pool, WorldState world) {
     return runs(slot, report -> report.serving().contains(slot.rank()));
   }
 
+  /** Returns whether a rank's member may start as far as its preparation goes, or has started. */
+  boolean isPrepared(ProcSlot slot) {
+    return isServing(slot) || runs(slot, report -> report.prepared().contains(slot.rank()));
+  }
+
   public boolean isFailing(ProcSlot slot) {
     return runs(slot, report -> report.failing().contains(slot.rank()));
   }

@@ -285,8 +285,14 @@ public final class ServiceMoves {
     if (!cause.isTemporary() && lost.length > 0) {
       RankSet ranks = RankSet.of(IntStream.of(lost));
       RankSet down = RankSet.of(ranks.stream().map(shards.layout()::shardOf));
-      String warning = "has no place, so %s down: %s".formatted(down.size() == 1 ? "shard " + down + " is" : "the shards " + down + " are", cause.reason().explanation(Optional.empty()));
-      state.emit(new Effect.LogService(world.id(), System.Logger.Level.WARNING, world.id().proc(lost[0]) + " " + warning));
+      String warning =
+          "has no place, so %s down: %s"
+              .formatted(
+                  down.size() == 1 ? "shard " + down + " is" : "the shards " + down + " are",
+                  cause.reason().explanation(Optional.empty()));
+      state.emit(
+          new Effect.LogService(
+              world.id(), System.Logger.Level.WARNING, world.id().proc(lost[0]) + " " + warning));
       world.publish(
           new WorldUpdate.Notice(new WorldEvent.ProcWarning(world.id().proc(lost[0]), warning)));
     }

@@ -34,6 +34,9 @@ import java.util.stream.Stream;
  * replicas at all may be unable to run beside others, and so takes each shard back to one.
  */
 public final class ServiceReplicas {
+  /** Catches a mistyped number, which would fill every node. Declarations may exceed it. */
+  private static final int MAX_REQUESTED = 32;
+
   private static final PerShard ONE = PerShard.all(1);
 
   private final MeshState mesh;
@@ -109,7 +112,7 @@ public final class ServiceReplicas {
           "not all of its nodes allow several members of a shard",
           "call withReplicas in the declaration, even with the number 1, and update all nodes");
     }
-    long most = Math.max(ServiceLayout.MAX_REQUESTED_REPLICAS, declared(Math::min).max());
+    long most = Math.max(MAX_REQUESTED, declared(Math::min).max());
     if (replicas.filter(number -> number < 1 || number > most).isPresent()) {
       return refuse(
           "a shard can't get %s replicas".formatted(replicas.get()), "choose from 1 to " + most);
@@ -155,7 +158,8 @@ public final class ServiceReplicas {
   }
 
   /**
-   * Adds the replicas that are missing, and ends the grace of those that have come to serve.
+   * Adds the replicas that are missing, and lets requests wait for those whose members are about to
+   * start.
    *
    * @param needsFirst whether each shard needs replica 0, for a node that can run no other
    */
@@ -164,7 +168,7 @@ public final class ServiceReplicas {
     ReplicaTable table = table();
     IntStream optional =
         table.optional().stream()
-            .filter(rank -> world.ranks().get(rank).filter(members()::isServing).isEmpty());
+            .filter(rank -> world.ranks().get(rank).filter(members()::isPrepared).isEmpty());
     update(
         Optional.of(table.withRanks(with(table.ranks().stream(), added), with(optional, added))));
   }

@@ -1,0 +1,144 @@
+package io.rankmesh;
+
+import io.rankmesh.internal.ask.AskMessages;
+import io.rankmesh.internal.ask.AskTelemetry;
+import io.rankmesh.internal.ask.AskTimeout;
+import io.rankmesh.internal.ask.Fanout;
+import io.rankmesh.internal.ask.Gather;
+import io.rankmesh.internal.ask.RepeatableMessages;
+import io.rankmesh.internal.ask.ReplySink;
+import io.rankmesh.internal.ask.TerminationSink;
+import io.rankmesh.internal.concurrent.Callbacks;
+import io.rankmesh.internal.messaging.Receivers;
+import io.rankmesh.internal.proc.lifecycle.LocalProcs;
+import io.rankmesh.internal.service.EarlyMessages;
+import io.rankmesh.internal.service.ReplicaBroadcast;
+import io.rankmesh.internal.service.ReplicaRead;
+import io.rankmesh.internal.service.ServiceClient;
+import io.rankmesh.internal.service.ShardReceivers;
+import io.rankmesh.internal.telemetry.Trace;
+import io.rankmesh.topology.ActorId;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+/** Sends an {@link Ask} to the current receivers of its mesh. */
+record AskSender<R>(
+    ActorMesh<?> mesh, AskMessages<?, R> messages, AskTimeout timeout, AskTimeout idleTimeout) {
+  /** How the requests go out, and where their replies go. */
+  private record Route<R, T>(Fanout fanout, ReplySink<R, T> sink) {}
+
+  /** Chooses the route, given the receivers and a function that adds the telemetry to a sink. */
+  private interface Routing<R, T> {
+    Route<R, T> to(Receivers receivers, UnaryOperator<ReplySink<R, T>> observed);
+  }
+
+  /** Gives the sink one result for each rank or shard. */
+  <T> CompletableFuture<T> send(ReplySink<R, T> replies, boolean isReplicaRead) {
+    ReplySink<R, T> result = new TerminationSink<>(mesh.world().lifetime(), replies);
+    return send((receivers, observed) -> {
+      if (mesh.shards.isEmpty()) {
+        return new Route<>(Fanout.ALL, observed.apply(result));
+      }
+      ReplySink<R, T> sink = mesh.shards.get().namingShards(observed.apply(result));
+      if (isReplicaRead) {
+        ServiceClient service = mesh.shards.get().service();
+        ReplicaRead<R, T> read =
+            new ReplicaRead<>(
+                receivers, service::replicasOf, service::servingNode, service::isFailing, sink);
+        return new Route<>(read, read);
+      } else if (!receivers.hasReplicas()) {
+        return new Route<>(Fanout.ALL, sink);
+      }
+      ReplicaBroadcast<R, T> broadcast = ReplicaBroadcast.byShard(receivers, sink);
+      return new Route<>(broadcast, broadcast);
+    });
+  }
+
+  CompletableFuture<List<ReplicaReply<R>>> gatherReplicas(ShardReceivers shards) {
+    return this.<List<ReplicaReply<R>>>send((receivers, observed) -> {
+      ReplySink<SortedMap<Integer, Reply<R>>, List<ReplicaReply<R>>> sink =
+          ReplySink.gather(mesh.size(), all -> shards.byReplica(all.valuesOrThrow()));
+      ReplicaBroadcast<R, List<ReplicaReply<R>>> broadcast =
+          ReplicaBroadcast.byReplica(receivers, sink);
+      return new Route<>(
+          broadcast, observed.apply(new TerminationSink<>(mesh.world().lifetime(), broadcast)));
+    });
+  }
+
+  private <T> CompletableFuture<T> send(Routing<R, T> routing) {
+    Optional<ActorId> sender = LocalProcs.currentActor();
+    Optional<EarlyMessages> early = mesh.early();
+    if (early.isEmpty()) {
+      return start(routing, sender, Optional.empty(), UnaryOperator.identity());
+    }
+    RepeatableMessages memory = new RepeatableMessages();
+    return early
+        .get()
+        .send(attempt ->
+            start(
+                routing,
+                sender,
+                Optional.of(attempt),
+                request -> new AskMessages.Repeatable<>(request, memory, attempt::sends)));
+  }
+
+  private <T> CompletableFuture<T> start(
+      Routing<R, T> routing,
+      Optional<ActorId> sender,
+      Optional<EarlyMessages.Attempt> attempt,
+      UnaryOperator<AskMessages<?, R>> wrap) {
+    Trace caller = Trace.current();
+    Receivers receivers = mesh.members();
+    Optional<AskTelemetry> telemetry = AskTelemetry.start(mesh.world(), receivers, caller);
+    Route<R, T> route =
+        routing.to(receivers, sink -> telemetry.isEmpty() ? sink : telemetry.get().ofResult(sink));
+    ReplySink<R, T> sink = route.sink();
+    AskTimeout left = timeout;
+    AskTimeout idleLeft = idleTimeout;
+    if (attempt.isPresent()) {
+      attempt.get().whenReplaced(() -> telemetry.ifPresent(AskTelemetry::onReplaced));
+      sink = new UnlessReplaced<>(attempt.get(), sink);
+      left = timeout.after(attempt.get().waited());
+      idleLeft = idleTimeout.after(attempt.get().waited());
+    }
+    AskMessages<?, R> request =
+        receivers.hasReplicas()
+            ? messages.byGroup(receivers.groups().orElseThrow()::groupOf)
+            : messages;
+    return Gather.ask(
+        mesh.world(),
+        caller.wrap(Callbacks.threads()),
+        new Gather.Request<>(
+            receivers,
+            wrap.apply(request),
+            left,
+            idleLeft,
+            sender,
+            route.fanout(),
+            sink,
+            telemetry));
+  }
+
+  /** Keeps the sink fresh for the attempt that replaces this one. */
+  private record UnlessReplaced<R, T>(EarlyMessages.Attempt attempt, ReplySink<R, T> sink)
+      implements ReplySink<R, T> {
+    @Override
+    public void onReply(int position, Reply<R> reply) {
+      if (attempt.mayReport()) {
+        sink.onReply(position, reply);
+      }
+    }
+
+    @Override
+    public T result() {
+      if (!attempt.mayReport()) {
+        throw new CancellationException("the ask is sent again");
+      }
+      return sink.result();
+    }
+  }
+}
