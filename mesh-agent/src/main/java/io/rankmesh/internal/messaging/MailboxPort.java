@@ -40,6 +40,7 @@ public final class MailboxPort implements InboundPort {
   private final OpenRequests.OfPort requests;
   private volatile ActorRef<Object> receiver;
   private volatile boolean isClosed;
+  private volatile Optional<String> closingFailure = Optional.empty(); // set before isClosed
 
   /** A copy of the receiver's mailbox, if the port is inheritable. Akka discards the original. */
   private final Queue<Arrival> unread = new ConcurrentLinkedQueue<>();
@@ -128,7 +129,7 @@ public final class MailboxPort implements InboundPort {
       }
     }
     if (isClosed && arrival.request != null) { // a concurrent close() may have missed this request
-      requests.failAll(cause(Optional.empty()));
+      requests.failAll(cause(closingFailure));
     }
     return Optional.empty();
   }
@@ -179,6 +180,7 @@ public final class MailboxPort implements InboundPort {
    * @param failure describes an unexpected termination, such as {@code failed: ...}
    */
   public void close(Optional<String> failure) {
+    closingFailure = failure;
     isClosed = true;
     for (FromHere left = waiting.poll(); left != null; left = waiting.poll()) {
       left.outgoing.returned(whyClosed().orElseThrow());

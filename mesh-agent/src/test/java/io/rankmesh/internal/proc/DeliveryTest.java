@@ -26,11 +26,15 @@ import io.rankmesh.internal.messaging.MailboxPort;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.internal.proc.lifecycle.MailboxMarker;
+import io.rankmesh.internal.protocol.AskFailure;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
+import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;
 import java.time.Duration;
 import java.util.List;
@@ -135,21 +139,54 @@ class DeliveryTest {
     agent.expectNoMessage(Duration.ZERO);
   }
 
+  @Test
+  @DisplayName("an ask that arrives while its actor fails gets that failure, not a plain stop")
+  void anAskThatRacesAFailureNamesIt() {
+    TestProbe<AskFailure> caller = kit.createTestProbe();
+    ActorRef<Object> replyTo = node.callback(reply -> caller.ref().tell((AskFailure) reply));
+    MailboxPort port = port(kit.createTestProbe().ref(), MailboxPort.Kind.PLAIN);
+    MessageBody closesThePortWhenRead =
+        MessageBody.serialized(String.class, null, none -> {
+          port.close(Optional.of("failed: out of ink"));
+          return "print";
+        });
+    ReplyAddress address =
+        new ReplyAddress(
+            node.address(),
+            replyTo.path().name(),
+            /* slot= */ Optional.empty(),
+            /* expectsStatus= */ false,
+            AwakeClock.nanos(),
+            /* timeout= */ Duration.ofHours(1),
+            /* isLongRunning= */ false);
+    Headers ask = new Headers(Labels.none(), Optional.empty(), Optional.of(address), Optional.empty());
+
+    port.receive(
+        new MessageEnvelope(Router.CLIENT, TARGET.port(), closesThePortWhenRead, ask),
+        inbox(Duration.ofHours(1)));
+
+    assertThat(caller.receiveMessage().toString()).contains("out of ink");
+  }
+
   /** Returns a message as a port puts it into a mailbox. */
   private static Delivery delivery(String text, Inbox inbox) {
     TestProbe<Delivery> mailbox = kit.createTestProbe();
-    LinkedProc proc = node.links.local(TARGET.port().owner().owner());
-    new MailboxPort(
-            Router.get(kit.system()),
-            proc,
-            TARGET.port(),
-            String.class,
-            mailbox.ref(),
-            MailboxPort.Kind.GUARDED,
-            OptionalInt.empty(),
-            Optional.empty())
+    port(mailbox.ref(), MailboxPort.Kind.GUARDED)
         .receive(MessageEnvelope.of(Router.CLIENT, TARGET.port(), MessageBody.of(text)), inbox);
     return mailbox.receiveMessage();
+  }
+
+  private static MailboxPort port(ActorRef<?> receiver, MailboxPort.Kind kind) {
+    LinkedProc proc = node.links.local(TARGET.port().owner().owner());
+    return new MailboxPort(
+        Router.get(kit.system()),
+        proc,
+        TARGET.port(),
+        String.class,
+        receiver,
+        kind,
+        OptionalInt.empty(),
+        Optional.empty());
   }
 
   /**
