@@ -232,11 +232,11 @@ class CapacityTest {
     assertThat(hosts.warnings).isEmpty();
 
     hosts.nodeIsRemoved("c");
-    assertThat(hosts.warnings).noneMatch(warning -> warning.contains("is down"));
+    assertThat(hosts.warnings).noneMatch(warning -> warning.contains(" down: "));
 
     hosts.nodeIsRemoved("b");
     hosts.rebalanceDelayPasses();
-    assertThat(hosts.warnings).filteredOn(warning -> warning.contains("is down")).hasSize(1);
+    assertThat(hosts.warnings).filteredOn(warning -> warning.contains(" down: ")).hasSize(1);
   }
 
   @Test
