@@ -8,6 +8,7 @@ import akka.annotation.InternalApi;
 import akka.japi.function.Function;
 import akka.japi.function.Function2;
 import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.internal.protocol.service.MemberAdmission;
 import io.rankmesh.internal.protocol.service.PerShard;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.protocol.proc.ProcMessage;
@@ -16,9 +17,7 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.function.IntToLongFunction;
 import java.util.function.IntUnaryOperator;
 
@@ -61,7 +60,7 @@ public final class ServiceSpec<M> {
     PerShard memoryPerRank = PerShard.all(0);
     Optional<LocalShards> localShards = Optional.empty();
     Duration returnTimeout = Duration.ZERO;
-    IntFunction<CompletableFuture<?>> admission = _ -> CompletableFuture.completedFuture(null);
+    MemberAdmission admission = MemberAdmission.AT_ONCE;
 
     Options<M> copy() {
       Options<M> copy = new Options<>();
@@ -398,24 +397,23 @@ public final class ServiceSpec<M> {
   }
 
   /**
-   * Returns a copy whose members start only when their {@link #admission} has completed.
+   * Returns a copy whose members start only when they are admitted.
    *
    * @hidden
    */
   @InternalApi
-  public ServiceSpec<M> withAdmission(IntFunction<CompletableFuture<?>> ofRank) {
-    return with(copy -> copy.admission = ofRank);
+  public ServiceSpec<M> withAdmission(MemberAdmission admission) {
+    return with(copy -> copy.admission = admission);
   }
 
   /**
-   * Completes when senders wait for a rank, so that its member misses nothing after it has caught
-   * up.
+   * Returns what a member waits for before it starts.
    *
    * @hidden
    */
   @InternalApi
-  public CompletableFuture<?> admission(int rank) {
-    return options.admission.apply(rank);
+  public MemberAdmission admission() {
+    return options.admission;
   }
 
   /**

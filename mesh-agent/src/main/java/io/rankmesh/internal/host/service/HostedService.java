@@ -235,7 +235,7 @@ final class HostedService {
   MemberSetup<?> start(ProcIncarnation proc) {
     members.put(proc, new State.Loading());
     Consumer<State> listener = state -> agent.tell(new ServiceEvent.MemberChanged(proc, state));
-    CompletableFuture<?> admission = spec.admission(rank(proc));
+    CompletableFuture<?> admission = spec.admission().of(rank(proc));
     if (!admission.isDone()) {
       admissions.put(proc, admission);
       reportSoon();
