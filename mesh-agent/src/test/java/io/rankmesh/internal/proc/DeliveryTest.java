@@ -146,10 +146,13 @@ class DeliveryTest {
     ActorRef<Object> replyTo = node.callback(reply -> caller.ref().tell((AskFailure) reply));
     MailboxPort port = port(kit.createTestProbe().ref(), MailboxPort.Kind.PLAIN);
     MessageBody closesThePortWhenRead =
-        MessageBody.serialized(String.class, null, none -> {
-          port.close(Optional.of("failed: out of ink"));
-          return "print";
-        });
+        MessageBody.serialized(
+            String.class,
+            null,
+            none -> {
+              port.close(Optional.of("failed: out of ink"));
+              return "print";
+            });
     ReplyAddress address =
         new ReplyAddress(
             node.address(),
@@ -159,7 +162,8 @@ class DeliveryTest {
             AwakeClock.nanos(),
             /* timeout= */ Duration.ofHours(1),
             /* isLongRunning= */ false);
-    Headers ask = new Headers(Labels.none(), Optional.empty(), Optional.of(address), Optional.empty());
+    Headers ask =
+        new Headers(Labels.none(), Optional.empty(), Optional.of(address), Optional.empty());
 
     port.receive(
         new MessageEnvelope(Router.CLIENT, TARGET.port(), closesThePortWhenRead, ask),
