@@ -73,7 +73,7 @@ public final class EarlyMessages {
     }
   }
 
-  private final class Entry<T> {
+  private static final class Entry<T> {
     final Function<Attempt, CompletableFuture<T>> sender;
     final Executor caller = Trace.current().wrap(Runnable::run);
     final long sentAt = AwakeClock.nanos();
