@@ -333,8 +333,8 @@ public final class Mesh implements Extension, AutoCloseable {
    * ActorMesh<Query> index = mesh.service("index", Query.class).join();
    * }</pre>
    *
-   * <p>The handle is that of {@link #service(ServiceSpec)}. If the service ends, and comes back
-   * with another shape, its messages fail, and you need a new one.
+   * <p>The handle behaves like one from {@link #service(ServiceSpec)}. If the service is created
+   * again with another shape, messages through this handle fail; get a new one.
    *
    * @param messages type of the messages that the members accept; other messages are returned
    * @return the handle, at once if this node has declared the service. Waits for a service that has

@@ -150,7 +150,7 @@ public final class AskTelemetry {
     end(isCancelled ? AskOutcome.CANCELLED : AskOutcome.FAILURE, Throwables.message(error));
   }
 
-  /** Reports nothing more, because the ask is sent again. */
+  /** Ends the span without an outcome, which the next attempt of the ask reports. */
   public void onReplaced() {
     if (hasEnded.compareAndSet(false, true)) {
       span.end();

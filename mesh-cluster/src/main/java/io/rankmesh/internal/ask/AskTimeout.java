@@ -22,7 +22,7 @@ public record AskTimeout(Duration base, Duration perMib) {
     return new AskTimeout(timeout, Duration.ZERO);
   }
 
-  /** Returns what is left of this timeout after a wait, but never nothing. */
+  /** Returns the remainder of this timeout after a wait. It is always positive. */
   public AskTimeout after(Duration waited) {
     Duration left = base.minus(waited);
     return new AskTimeout(left.compareTo(SHORTEST) < 0 ? SHORTEST : left, perMib);

@@ -30,8 +30,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * What this node knows by itself about the nodes of a service's members. That is more than the
- * control plane has told it, if that has crashed too. Thread-safe.
+ * This node's own view of whether the nodes of a service's members are alive. It stays current
+ * while the control plane is down. Thread-safe.
  */
 final class NodeLiveness {
   private final WorldWatch watch;

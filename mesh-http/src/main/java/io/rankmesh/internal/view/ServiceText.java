@@ -30,7 +30,7 @@ final class ServiceText {
             count(service, ShardHealth.DOWN));
   }
 
-  /** Names the shards whose numbers no release will change. */
+  /** Lists the shards whose number of replicas an operator has set. */
   private static String overrides(ServiceStatus service) {
     return service.shards().stream()
         .filter(Shard::isOverridden)

@@ -232,7 +232,7 @@ public final class RankTable {
       byAssignment.update(rank, Optional.of(stored), Optional.empty());
       byHostRank.update(rank, slot.hostRank(), Optional.empty());
       moved -= stored.movedTo().isPresent() ? 1 : 0;
-      newestIncarnation = ProcSlot.NEVER; // the rank may have used it, and may come back
+      newestIncarnation = ProcSlot.NEVER; // a re-added rank must not reuse its incarnation
       world.changed();
       world.hosts().vacate(slot.hostRank(), Optional.empty());
       world.queue().add(rank);

@@ -5,10 +5,10 @@ import io.rankmesh.internal.controlplane.core.service.model.Ruling;
 import io.rankmesh.internal.controlplane.core.service.model.ServiceRank;
 
 /**
- * A change of replicas moves no other shard for the sake of balance. Whoever gives one shard a
- * replica expects one load, and the next change of the nodes evens out the rest. Zones are a matter
- * of safety, so a replica may still use room that has become free to get a zone of its own. And a
- * host is still tested with the shards that have failed there.
+ * A change of replicas moves no other shard for the sake of balance. Adding one replica thus costs
+ * just one load, and the next change of the nodes restores the balance. Zones are a matter of
+ * safety, so a replica may still use room that has become free to get a zone of its own. And a host
+ * is still tested with the shards that have failed there.
  */
 final class ResizeRule implements Rule {
   private static final Ruling UNCHANGED = new Ruling.Declined("only other shards have changed");
