@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -70,6 +71,16 @@ final class Application {
       Optional<PerShard> replicas) {
     long bytesOf(int rank) {
       return bytes.get(layout.shardOf(rank));
+    }
+
+    /** Returns how many of the smallest shards it takes to fill the room of a rank. */
+    int smallShardsIn(int rank) {
+      long[] sizes = IntStream.range(0, layout.shards()).mapToLong(bytes::get).sorted().toArray();
+      int count = 1;
+      for (long sum = sizes[0]; sum < bytesOf(rank); count++) {
+        sum += sizes[count];
+      }
+      return count;
     }
 
     boolean areReplicas(int rank, int other) {

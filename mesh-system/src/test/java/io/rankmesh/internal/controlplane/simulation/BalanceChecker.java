@@ -42,10 +42,13 @@ final class BalanceChecker {
     int replicas = hostsOf(shard).size();
     if (replicas < status.shards().get(shard).wantedReplicas()) {
       check(!hasRoom, "shard %s of %s lacks a replica, but %s has room", shard, service.id(), to);
-      check(
+      long surplus =
           on(to).stream()
-              .allMatch(other ->
-                  hostsOf(other).size() <= replicas + 1 || free + service.bytesOf(other) < bytes),
+              .filter(other -> hostsOf(other).size() > replicas + 1)
+              .mapToLong(service::bytesOf)
+              .sum();
+      check(
+          free + surplus < bytes,
           "shard %s of %s has %s replicas, and %s keeps one of a shard with more",
           shard,
           service.id(),
@@ -62,7 +65,7 @@ final class BalanceChecker {
           from,
           to);
       check(
-          zoneGain < 0 || !evensOut(from, to) || mesh.checker.replicas.mayRestrainBalance(),
+          zoneGain < 0 || !evensOut(from, to) || mesh.checker.replicas.mayRestrainBalance(service.id(), shard),
           "not balanced: %s, but %s has %s",
           from.procs(),
           to,
@@ -80,7 +83,14 @@ final class BalanceChecker {
       return gap > 1 || (gap == 1 && used(from) - used(to) >= 2 * largest);
     }
     ToLongFunction<SimulatedHost> own = host -> on(host).stream().mapToLong(service::bytesOf).sum();
-    return Stream.<ToLongFunction<SimulatedHost>>of(own, this::used)
+    double fairShare =
+        (double) hosts.stream().mapToLong(own).sum()
+            / hosts.stream().mapToLong(BalanceChecker::capacity).sum();
+    double margin = 1.25 * largest;
+    boolean isUnfair =
+        own.applyAsLong(from) > fairShare * capacity(from) + margin
+            && own.applyAsLong(to) < fairShare * capacity(to) - margin;
+    return isUnfair || Stream.<ToLongFunction<SimulatedHost>>of(own, this::used)
         .allMatch(load ->
             (load.applyAsLong(to) + largest) * capacity(from)
                 <= (load.applyAsLong(from) - largest) * capacity(to));

@@ -124,18 +124,9 @@ final class LastingFaults {
     long allowed =
         fault() instanceof BrokenShard
             ? 0
-            : 2 * victims.stream().mapToLong(this::countAsSmallest).sum();
+            : 2 * victims.stream().mapToLong(it -> spec(it.id().world()).smallShardsIn(it.rank())).sum();
     check(others.size() <= allowed, "%s has cost loads of other shards: %s", fault(), others);
     mesh.seen.add("loads of a lasting fault counted");
-  }
-
-  /**
-   * Among shards of unequal sizes, a large one counts as the small ones that fit into its place.
-   */
-  private long countAsSmallest(SimulatedProc member) {
-    Application.Service service = spec(member.id().world());
-    return Math.ceilDiv(
-        Math.max(1, service.bytesOf(member.rank())), Math.max(1, service.bytes().min()));
   }
 
   /**

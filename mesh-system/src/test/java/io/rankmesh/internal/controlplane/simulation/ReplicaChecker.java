@@ -11,7 +11,12 @@ import io.rankmesh.internal.protocol.service.ServiceReport;
 import io.rankmesh.internal.protocol.service.ShardMap;
 import io.rankmesh.service.ServiceStatus;
 import io.rankmesh.topology.WorldUid;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Set;
+import io.rankmesh.topology.WorldId;
+import io.rankmesh.internal.protocol.service.PerShard;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -36,6 +41,14 @@ final class ReplicaChecker {
   private Optional<Change.SetReplicas> justAccepted = Optional.empty();
   private long resizedAt = -1;
 
+  /** The shards whose numbers have changed at that time. */
+  private final Set<Shard> resized = new HashSet<>();
+
+  /** The numbers that were set for each service since its newest record that a majority has. */
+  private final Map<WorldUid, List<PerShard>> unkept = new HashMap<>();
+
+  private record Shard(WorldId service, int number) {}
+
   ReplicaChecker(Mesh mesh) {
     this.mesh = mesh;
   }
@@ -48,6 +61,8 @@ final class ReplicaChecker {
   void kept(WorldRecord record) {
     if (record instanceof WorldRecord.Created created) {
       kept.put(created.request().uid(), created.replicas());
+      List<PerShard> later = unkept.computeIfAbsent(created.request().uid(), _ -> new ArrayList<>());
+      later.subList(0, later.indexOf(requested(created.replicas())) + 1).clear();
     }
   }
 
@@ -60,12 +75,27 @@ final class ReplicaChecker {
     for (WorldState world : ServiceWorkload.allIn(plane.state())) {
       ShardMap now = PlacementChecker.shards(world);
       ShardMap before = last.put(world.uid(), now);
-      if (before != null && before != now) {
+      if (before == null) {
+        checkRestored(world, requested(now.table()));
+      } else if (before != now) {
+        if (!requested(now.table()).equals(requested(before.table()))) {
+          unkept.computeIfAbsent(world.uid(), _ -> new ArrayList<>()).add(requested(now.table()));
+        }
         IntStream.range(0, now.layout().shards())
             .forEach(shard -> checkStep(world, shard, before, now));
       }
     }
     justAccepted = Optional.empty();
+  }
+
+  /** A takeover may lose only the requests that no majority has stored. */
+  private void checkRestored(WorldState world, PerShard requested) {
+    check(
+        requested.equals(requested(kept.getOrDefault(world.uid(), Optional.empty())))
+            || unkept.getOrDefault(world.uid(), List.of()).contains(requested),
+        "a takeover has changed the set numbers of %s to %s",
+        world.id(),
+        requested);
   }
 
   private void checkStep(WorldState world, int shard, ShardMap before, ShardMap now) {
@@ -98,7 +128,11 @@ final class ReplicaChecker {
         before.table(),
         now.table());
     if (now.wanted(shard) != before.wanted(shard)) {
+      if (resizedAt != mesh.clock.now()) {
+        resized.clear();
+      }
       resizedAt = mesh.clock.now();
+      resized.add(new Shard(world.id(), shard));
       mesh.seen.add(request.isPresent() ? "replicas set" : "replicas declared");
       boolean isNearest =
           now.wanted(shard)
@@ -123,8 +157,13 @@ final class ReplicaChecker {
   }
 
   /** Returns whether a change of replicas has come after the last change of the nodes. */
-  boolean mayRestrainBalance() {
+  boolean isResizeLatestChange() {
     return resizedAt >= mesh.checker.services.nodesChangedAt();
+  }
+
+  /** Returns whether a shard may stay where it is, because only others have changed since then. */
+  boolean mayRestrainBalance(WorldId service, int shard) {
+    return isResizeLatestChange() && !resized.contains(new Shard(service, shard));
   }
 
   /** Checks a service of a mesh that has been quiet for a long time. */
@@ -172,7 +211,11 @@ final class ReplicaChecker {
   }
 
   private static long requested(ShardMap map, int shard) {
-    return map.table().map(table -> table.requested().get(shard)).orElse(0L);
+    return requested(map.table()).get(shard);
+  }
+
+  private static PerShard requested(Optional<ReplicaTable> table) {
+    return table.map(ReplicaTable::requested).orElse(ReplicaTable.NO_REQUESTS);
   }
 
   private void check(boolean holds, String format, Object... arguments) {

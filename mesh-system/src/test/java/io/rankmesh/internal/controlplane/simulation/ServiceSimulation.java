@@ -135,11 +135,11 @@ final class ServiceSimulation implements Seeds.History {
     if (application.services.size() == 1 && areDeclarationsCurrent() && clock.chance(0.5)) {
       countLoadsOfAJoin();
     }
-    if (clock.chance(0.3)) {
-      countLoadsOfAResize();
-    }
     if (application.returnTimeout == LONG_WAIT) {
       countLoadsOfARestart();
+    }
+    if (clock.chance(0.3)) {
+      countLoadsOfAResize();
     }
     if (clock.chance(0.4)) {
       new LastingFaults(mesh, this::hosts).run(this::changeTheNodes);
@@ -168,7 +168,7 @@ final class ServiceSimulation implements Seeds.History {
                         && world.service().orElseThrow().shards().stream()
                             .allMatch(shard -> shard.wantedReplicas() > 1))
             && areDeclarationsCurrent()
-            && !mesh.checker.replicas.mayRestrainBalance();
+            && !mesh.checker.replicas.isResizeLatestChange();
     List<SimulatedHost> busy =
         hosts().stream()
             .filter(host ->
@@ -202,9 +202,7 @@ final class ServiceSimulation implements Seeds.History {
         hosts().stream()
             .filter(host -> !old.contains(host))
             .flatMap(host -> host.procs().stream())
-            .mapToLong(proc ->
-                Math.ceilDiv(
-                    Math.max(1, service.bytesOf(proc.rank())), Math.max(1, service.bytes().min())))
+            .mapToLong(proc -> service.smallShardsIn(proc.rank()))
             .sum();
     check(
         application.loads <= 2 * (taken + Math.abs(added)),

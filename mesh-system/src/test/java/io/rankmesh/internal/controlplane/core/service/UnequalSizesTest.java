@@ -87,6 +87,17 @@ class UnequalSizesTest {
   }
 
   @Test
+  void shardsThatAreLargerThanAnyNodeDoNotCountInTheBalance() {
+    services = Map.of(TRAIN, Shape.parse("shard=4"));
+    hosts.shardBytes.put(TRAIN, PerShard.of(4, List.of(1L, 3L, 5L, 5L)::get));
+    hosts.capacityBytes = node -> node.equals("a") ? 4 : 2;
+
+    nodesJoin("a b");
+
+    assertThat(status().nodes()).map(ServiceNode::usedBytes).containsExactly(3L, 1L);
+  }
+
+  @Test
   void aShardThatFitsOnlyOnALargeNodeStartsWhenThatJoins() {
     hosts.shardBytes.put(TRAIN, PerShard.of(8, shard -> shard == 0 ? 11 : 1));
     hosts.capacityBytes = node -> node.equals("x") ? 12 : 10;

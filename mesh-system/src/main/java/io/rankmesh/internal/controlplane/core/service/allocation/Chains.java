@@ -7,12 +7,10 @@ import io.rankmesh.internal.controlplane.core.service.model.Shard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,19 +52,17 @@ final class Chains {
 
   static void evenOut(Service service, Tally tally, Moves moves) {
     Chains chains = new Chains(service, tally, moves);
-    Set<Host> donors = new LinkedHashSet<>(service.hosts());
-    chains.receivers.sort(tally.receiverOrder());
+    List<Host> donors = new ArrayList<>(service.hosts());
     while (!donors.isEmpty()) {
-      Host fullest = Collections.max(donors, tally.donorOrder());
-      if (chains.relieve(fullest)) {
-        chains.receivers.sort(tally.receiverOrder());
-      } else {
-        donors.remove(fullest);
+      chains.receivers.sort(tally.receiverOrder());
+      donors.sort(tally.donorOrder().reversed());
+      while (!donors.isEmpty() && !chains.relieve(donors.getFirst())) {
+        donors.removeFirst();
       }
     }
   }
 
-  /** Makes the moves of one chain that begins at a host. Returns false if there is none. */
+  /** Moves a rank off a host, directly or by a chain. Returns false if that gains nothing. */
   private boolean relieve(Host donor) {
     // If the move of the smallest rank gains nothing, that of a larger one doesn't either.
     Optional<Shard> smallest =

@@ -84,7 +84,8 @@ final class Retirement implements Chains.Moves {
         || rank.host().availability() == Availability.UNREACHABLE;
   }
 
-  // A replica "moves" to a host if the one there stays in its place.
+  // To even out the hosts, a shard may give up another replica than the one chosen first. For the
+  // tally, that equals a move from the host of the kept replica to that of the chosen one.
 
   @Override
   public List<ServiceRank> from(Host host) {

@@ -25,7 +25,6 @@ public final class Service {
   private final List<Host> hosts = new ArrayList<>();
   private final List<Shard> shards;
   private final List<ServiceRank> ranks = new ArrayList<>();
-  private final Map<Integer, ServiceRank> byNumber = new HashMap<>();
   private final int usableHosts;
   private final boolean hasSizes;
   private final long weight;
@@ -64,7 +63,6 @@ public final class Service {
             .mapToObj(shard -> new Shard(shard, bytes.get(shard), (int) info.replicas().get(shard)))
             .toList();
     info.resized().stream().mapToObj(shards::get).forEach(Shard::markResized);
-    this.weight = shards.stream().mapToLong(shard -> shard.weight() * shard.wantedReplicas()).sum();
     this.largestWeight = Math.max(1, bytes.max());
     this.smallestWeight = Math.max(1, bytes.min());
     Map<HostNode, Host> byId = new HashMap<>();
@@ -79,6 +77,11 @@ public final class Service {
             .mapToDouble(host -> host.room().capacityBytes())
             .summaryStatistics();
     this.usableHosts = (int) capacities.getCount();
+    this.weight =
+        shards.stream()
+            .filter(shard -> shard.bytes() <= Math.max(0, capacities.getMax()))
+            .mapToLong(shard -> shard.weight() * shard.wantedReplicas())
+            .sum();
     this.hasSizes = bytes.max() > 0;
     if (hasSizes) {
       hosts.forEach(host -> host.compareWith(Math.max(1, capacities.getAverage())));
@@ -92,7 +95,6 @@ public final class Service {
           Optional<Host> target =
               rank.target().map(id -> byId.computeIfAbsent(id, any -> unknownHost()));
           ranks.add(new ServiceRank(this, number, rank, host, target));
-          byNumber.put(number, ranks.getLast());
         });
     ranks.forEach(ServiceRank::findReplicas);
     this.servingShards = (int) shards.stream().filter(Shard::isServing).count();
@@ -143,7 +145,11 @@ public final class Service {
 
   /** Returns a rank, or another replica of its shard if a report names one that was given up. */
   public ServiceRank rankOrReplica(int number) {
-    return byNumber.getOrDefault(number, shardOf(number).replicas().getFirst());
+    List<ServiceRank> replicas = shardOf(number).replicas();
+    return replicas.stream()
+        .filter(rank -> rank.number() == number)
+        .findAny()
+        .orElseGet(replicas::getFirst);
   }
 
   Shard shardOf(int rank) {
@@ -205,7 +211,8 @@ public final class Service {
   }
 
   /**
-   * Returns the sum of the {@linkplain Shard#weight weights} of all replicas that it should have.
+   * Returns the sum of the {@linkplain Shard#weight weights} of all replicas that it should have,
+   * apart from those that are larger than any usable host.
    */
   long weight() {
     return weight;

@@ -83,7 +83,7 @@ public final class ServiceRank {
     return number;
   }
 
-  /** Returns whether it is replica 0, which a service without replicas has too. */
+  /** Returns whether it is replica 0. In a service without replicas, every rank is. */
   public boolean isFirstReplica() {
     return number == shard.number();
   }
