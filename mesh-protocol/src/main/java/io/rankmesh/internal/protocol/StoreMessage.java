@@ -25,6 +25,14 @@ public sealed interface StoreMessage extends ProtocolMessage {
   record Probe(ClusterNode from) implements StoreMessage {}
 
   /**
+   * Tells a node that the stores of all voters were empty. The sender may exit for that reason,
+   * before the receiver has heard from all voters itself. It is repeated until the sender has a
+   * mesh, and has no reply.
+   */
+  @JsonTypeName("store.all-empty")
+  record AllEmpty(ClusterNode from) implements StoreMessage {}
+
+  /**
    * Asks a node to reject all earlier {@link Term}s, as in Paxos, and to send each {@link Bucket}
    * that is newer than the sender's.
    *

@@ -2,6 +2,7 @@ package io.rankmesh.internal.store.core;
 
 import io.rankmesh.internal.protocol.StoreMessage;
 import io.rankmesh.internal.protocol.StoreMessage.Accept;
+import io.rankmesh.internal.protocol.StoreMessage.AllEmpty;
 import io.rankmesh.internal.protocol.StoreMessage.Prepare;
 import io.rankmesh.internal.protocol.StoreMessage.Probe;
 import io.rankmesh.internal.protocol.StoreMessage.Status;
@@ -56,6 +57,7 @@ public final class Acceptor {
   private long lastEpochUsed;
   private boolean isCaughtUp;
   private boolean isRefused;
+  private boolean wereAllEmpty;
 
   /**
    * What an acceptor needs from its node: membership, network, disk and log. No method may block,
@@ -219,6 +221,9 @@ public final class Acceptor {
     if (message instanceof Status status) {
       onStatus(status);
       return;
+    } else if (message instanceof AllEmpty) {
+      wereAllEmpty = true;
+      return;
     }
     List<Bucket> requested = List.of();
     if (message instanceof Prepare prepare && admits(prepare.term(), false)) {
@@ -327,6 +332,9 @@ public final class Acceptor {
         mayBeRefused() ? Refusals.of(status(List.of()), replies()) : Optional.empty();
     isRefused = refusal.isPresent();
     if (mayBeRefused() && !isRefused && isUnopposed()) {
+      if (buckets.mesh().isEmpty()) {
+        members.forEach(node -> context.send(node, new AllEmpty(self)));
+      }
       context.onUnopposed(buckets.mesh());
     }
     refusal.ifPresentOrElse(
@@ -335,7 +343,7 @@ public final class Acceptor {
 
   private boolean isUnopposed() {
     // An empty store must hear from all nodes, because the last one may have the mesh.
-    return replies.size() >= (buckets.mesh().isPresent() ? members.size() : size)
+    return replies.size() >= (buckets.mesh().isPresent() || wereAllEmpty ? members.size() : size)
         && replies.values().stream()
             .allMatch(reply -> reply.mesh().isEmpty() || reply.mesh().equals(buckets.mesh()));
   }

@@ -55,6 +55,7 @@ final class SimulatedNodes {
     boolean isCaughtUp;
     boolean isRefused;
     boolean hasMeshStopped;
+    boolean isUnopposed;
 
     private Node(String address) {
       this.address = address;
@@ -74,6 +75,7 @@ final class SimulatedNodes {
       isCaughtUp = false;
       isRefused = false;
       hasMeshStopped = false;
+      isUnopposed = false;
     }
 
     void crash() {
@@ -135,6 +137,11 @@ final class SimulatedNodes {
     @Override
     public void log(String text) {
       log.add(text);
+    }
+
+    @Override
+    public void onUnopposed(Optional<String> mesh) {
+      isUnopposed = true;
     }
 
     @Override
