@@ -1,7 +1,7 @@
 package io.rankmesh.internal.service;
 
 import io.rankmesh.internal.messaging.Receipt;
-import java.time.Duration;
+import io.rankmesh.internal.protocol.service.ReplicaTable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -16,7 +16,7 @@ import java.util.function.IntPredicate;
  * which this node may learn that later, and older ones would only hold it up.
  */
 final class Backlog {
-  private static final long MAX_AGE = Duration.ofSeconds(2).toNanos();
+  private static final long MAX_AGE = ReplicaTable.SENDER_LAG.toNanos();
 
   private static final long MAX_BYTES = 8 << 20;
 

@@ -2,6 +2,7 @@ package io.rankmesh.internal.protocol.service;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.rankmesh.topology.RankSet;
+import java.time.Duration;
 import java.util.stream.IntStream;
 
 /**
@@ -17,6 +18,9 @@ import java.util.stream.IntStream;
 @JsonTypeName("replica-table")
 public record ReplicaTable(RankSet ranks, RankSet optional, PerShard declared, PerShard requested) {
   public static final PerShard NO_REQUESTS = PerShard.all(0);
+
+  /** By how much a sender's copy of the table may lag without a new replica missing a message. */
+  public static final Duration SENDER_LAG = Duration.ofSeconds(2);
 
   /** Returns the table of a service that has just the replicas that its nodes declare. */
   public static ReplicaTable of(ServiceLayout layout, PerShard declared) {

@@ -308,6 +308,8 @@ public final class Worlds {
       case Deadline.Return timeout ->
           wakeService(world, service -> service.absences().timedOut(timeout.absence()));
       case Deadline.Rescues _ -> wakeService(world, service -> service.rescues().pauseEnded());
+      case Deadline.NewReplicas added ->
+          wakeService(world, service -> service.replicas().onKnownToSenders(added.ranks()));
       case Deadline.Rejoin _ -> world.ifPresent(takeover::giveUp);
       case Deadline.Eviction _ -> world.ifPresent(it -> evictions.deadlineExpired(it, now));
     }

@@ -9,9 +9,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** The services that all hosts declare, if any, and what goes wrong when their ranks load. */
 final class Application {
@@ -73,16 +73,6 @@ final class Application {
       return bytes.get(layout.shardOf(rank));
     }
 
-    /** Returns how many of the smallest shards it takes to fill the room of a rank. */
-    int smallShardsIn(int rank) {
-      long[] sizes = IntStream.range(0, layout.shards()).mapToLong(bytes::get).sorted().toArray();
-      int count = 1;
-      for (long sum = sizes[0]; sum < bytesOf(rank); count++) {
-        sum += sizes[count];
-      }
-      return count;
-    }
-
     boolean areReplicas(int rank, int other) {
       return layout.shardOf(rank) == layout.shardOf(other);
     }
@@ -96,6 +86,22 @@ final class Application {
 
   Application(Mesh mesh) {
     this.mesh = mesh;
+  }
+
+  /**
+   * Returns how many of the smallest shards of all services it takes to fill the room of a shard.
+   */
+  int smallShardsIn(long bytes) {
+    long[] sizes =
+        services.stream()
+            .flatMapToLong(it -> IntStream.range(0, it.layout.shards()).mapToLong(it.bytes::get))
+            .sorted()
+            .toArray();
+    int count = 1;
+    for (long sum = sizes[0]; sum < bytes; count++) {
+      sum += sizes[count];
+    }
+    return count;
   }
 
   /** Returns the declaration of the hosts that start from now on. */

@@ -56,7 +56,7 @@ final class LastingFaults {
     victims.forEach(SimulatedProc::kill);
     comeToRest();
     if (wasComplete) {
-      checkLoads(victims);
+      checkLoads(victims, procs);
     }
     checkAttempts(victims, clock.now() - beganAt);
     changeTheNodes.run();
@@ -112,21 +112,38 @@ final class LastingFaults {
 
   /**
    * A full disk or a stuck call costs its node a place. For each rank that it has hit, one other
-   * may then move for the balance of its service, and one for the totals. A broken shard costs
-   * nothing.
+   * may then move for the balance of its service, and one for the totals. Each counts as the small
+   * shards that fit into its place, or into that of a replica that has made way. A broken shard
+   * costs nothing.
    */
-  private void checkLoads(List<SimulatedProc> victims) {
+  private void checkLoads(List<SimulatedProc> victims, List<SimulatedProc> before) {
     List<Load> others =
         loads.stream()
             .filter(load -> !fault().hits(load))
             .filter(load -> victims.stream().noneMatch(victim -> isOf(victim, load)))
             .toList();
+    long freed =
+        before.stream()
+            .filter(it ->
+                LastPlan.of(plane().state().world(it.id().world()).orElseThrow())
+                    .whyUnplaced(it.rank())
+                    .isPresent())
+            .mapToLong(this::bytesOf)
+            .max()
+            .orElse(0);
     long allowed =
         fault() instanceof BrokenShard
             ? 0
-            : 2 * victims.stream().mapToLong(it -> spec(it.id().world()).smallShardsIn(it.rank())).sum();
+            : 2
+                * victims.stream()
+                    .mapToLong(it -> mesh.application.smallShardsIn(Math.max(bytesOf(it), freed)))
+                    .sum();
     check(others.size() <= allowed, "%s has cost loads of other shards: %s", fault(), others);
     mesh.seen.add("loads of a lasting fault counted");
+  }
+
+  private long bytesOf(SimulatedProc member) {
+    return spec(member.id().world()).bytesOf(member.rank());
   }
 
   /**

@@ -6,21 +6,22 @@ import io.rankmesh.internal.controlplane.core.service.ServiceWorkload;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.internal.protocol.Change;
 import io.rankmesh.internal.protocol.WorldRecord;
+import io.rankmesh.internal.protocol.service.PerShard;
 import io.rankmesh.internal.protocol.service.ReplicaTable;
 import io.rankmesh.internal.protocol.service.ServiceReport;
 import io.rankmesh.internal.protocol.service.ShardMap;
 import io.rankmesh.service.ServiceStatus;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldUid;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Set;
-import io.rankmesh.topology.WorldId;
-import io.rankmesh.internal.protocol.service.PerShard;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -47,6 +48,9 @@ final class ReplicaChecker {
   /** The numbers that were set for each service since its newest record that a majority has. */
   private final Map<WorldUid, List<PerShard>> unkept = new HashMap<>();
 
+  /** When the newest control plane has added the ranks that have been optional since. */
+  private final Map<ProcId, Long> addedAt = new HashMap<>();
+
   private record Shard(WorldId service, int number) {}
 
   ReplicaChecker(Mesh mesh) {
@@ -61,7 +65,8 @@ final class ReplicaChecker {
   void kept(WorldRecord record) {
     if (record instanceof WorldRecord.Created created) {
       kept.put(created.request().uid(), created.replicas());
-      List<PerShard> later = unkept.computeIfAbsent(created.request().uid(), _ -> new ArrayList<>());
+      List<PerShard> later =
+          unkept.computeIfAbsent(created.request().uid(), _ -> new ArrayList<>());
       later.subList(0, later.indexOf(requested(created.replicas())) + 1).clear();
     }
   }
@@ -70,12 +75,14 @@ final class ReplicaChecker {
   void decided(Plane plane) {
     if (!lastPlane.equals(Optional.of(plane))) {
       last.clear();
+      addedAt.clear();
       lastPlane = Optional.of(plane);
     }
     for (WorldState world : ServiceWorkload.allIn(plane.state())) {
       ShardMap now = PlacementChecker.shards(world);
       ShardMap before = last.put(world.uid(), now);
       if (before == null) {
+        addedAt.keySet().removeIf(proc -> proc.world().equals(world.id()));
         checkRestored(world, requested(now.table()));
       } else if (before != now) {
         if (!requested(now.table()).equals(requested(before.table()))) {
@@ -127,6 +134,7 @@ final class ReplicaChecker {
         world.id(),
         before.table(),
         now.table());
+    now.ranksOf(shard).forEach(rank -> checkRequiredLate(world.id().proc(rank), before, now));
     if (now.wanted(shard) != before.wanted(shard)) {
       if (resizedAt != mesh.clock.now()) {
         resized.clear();
@@ -154,6 +162,18 @@ final class ReplicaChecker {
         shard,
         world.id(),
         now.table());
+  }
+
+  /** A sender that does not know a rank sends it nothing, so its member must not start yet. */
+  private void checkRequiredLate(ProcId proc, ShardMap before, ShardMap now) {
+    int rank = proc.rank().value();
+    if (!before.contains(rank)) {
+      addedAt.put(proc, mesh.clock.now());
+    }
+    if (!now.isOptional(rank) && addedAt.containsKey(proc)) {
+      long known = mesh.clock.now() - addedAt.remove(proc);
+      check(known >= ReplicaTable.SENDER_LAG.toMillis(), "%s is required after %s ms", proc, known);
+    }
   }
 
   /** Returns whether a change of replicas has come after the last change of the nodes. */

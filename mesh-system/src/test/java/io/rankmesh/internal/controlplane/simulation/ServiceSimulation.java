@@ -202,7 +202,7 @@ final class ServiceSimulation implements Seeds.History {
         hosts().stream()
             .filter(host -> !old.contains(host))
             .flatMap(host -> host.procs().stream())
-            .mapToLong(proc -> service.smallShardsIn(proc.rank()))
+            .mapToLong(proc -> application.smallShardsIn(service.bytesOf(proc.rank())))
             .sum();
     check(
         application.loads <= 2 * (taken + Math.abs(added)),

@@ -13,6 +13,7 @@ import io.rankmesh.protocol.Refusal;
 import io.rankmesh.topology.RankSet;
 import java.lang.System.Logger.Level;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -46,6 +47,12 @@ public final class ServiceReplicas {
   /** The shards whose numbers have changed since the last {@link #review}. */
   private final BitSet resized = new BitSet();
 
+  /** The groups of new ranks that a sender may not know yet. They stay optional. */
+  private final Set<RankSet> recent = new HashSet<>();
+
+  /** The optional ranks that an earlier control plane has stored, and may not have published. */
+  private RankSet restored = RankSet.none();
+
   ServiceReplicas(MeshState mesh, WorldState world) {
     this.mesh = mesh;
     this.world = world;
@@ -58,6 +65,7 @@ public final class ServiceReplicas {
 
   void load(Optional<ReplicaTable> stored) {
     map = ShardMap.of(world.shape(), world.labels(), stored);
+    restored = stored.map(ReplicaTable::optional).orElse(RankSet.none());
   }
 
   /** Gives a new service the lowest numbers that its hosts declare. */
@@ -165,12 +173,31 @@ public final class ServiceReplicas {
    */
   private void grow(boolean needsFirst) {
     int[] added = shards().flatMap(shard -> missing(shard, needsFirst)).toArray();
+    awaitSenders(with(restored.stream(), added));
+    restored = RankSet.none();
     ReplicaTable table = table();
-    IntStream optional =
-        table.optional().stream()
-            .filter(rank -> world.ranks().get(rank).filter(members()::isPrepared).isEmpty());
+    IntStream optional = table.optional().stream().filter(rank -> !mayBeRequired(rank));
     update(
         Optional.of(table.withRanks(with(table.ranks().stream(), added), with(optional, added))));
+  }
+
+  private void awaitSenders(RankSet ranks) {
+    if (!ranks.isEmpty()) {
+      recent.add(ranks);
+      mesh.emit(
+          new Effect.StartDeadline(
+              new Effect.Deadline.NewReplicas(world.id(), ranks), ReplicaTable.SENDER_LAG));
+    }
+  }
+
+  /** Handles the expiry of {@link Effect.Deadline.NewReplicas}. */
+  public void onKnownToSenders(RankSet ranks) {
+    recent.remove(ranks);
+  }
+
+  private boolean mayBeRequired(int rank) {
+    return recent.stream().noneMatch(ranks -> ranks.contains(rank))
+        && world.ranks().get(rank).filter(members()::isPrepared).isPresent();
   }
 
   private IntStream missing(int shard, boolean needsFirst) {

@@ -228,6 +228,9 @@ public sealed interface Effect {
     /** The end of the pause between two attempts to start a service's failing ranks elsewhere. */
     record Rescues(WorldId world) implements Deadline {}
 
+    /** The time by which all senders should know these new replicas of a service. */
+    record NewReplicas(WorldId world, RankSet ranks) implements Deadline {}
+
     /** No further host has joined, so services may spread. The world is {@link WorldId#SYSTEM}. */
     record Rebalance(WorldId world) implements Deadline {}
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.Given;
 import io.rankmesh.internal.controlplane.core.Scene;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.protocol.Change.Progress;
 import io.rankmesh.internal.protocol.ChangeReply;
 import io.rankmesh.internal.protocol.service.PerShard;
@@ -312,6 +313,19 @@ class ResizingTest {
     assertThat(scene.status(TRAIN).isUp()).isTrue();
 
     hosts.isStillLoading = (node, rank) -> false;
+    hosts.runUntilIdle();
+    assertThat(optional()).isEqualTo(RankSet.none());
+  }
+
+  @Test
+  void aNewReplicaThatIsPreparedAtOnceStaysOptionalUntilAllSendersKnowIt() {
+    start("replica=1,shard=2", "ab");
+    hosts.doSendersLag = true;
+
+    scaleTo(2);
+    assertThat(optional()).isEqualTo(RankSet.range(2, 4));
+
+    scene.deadlineExpires(new Effect.Deadline.NewReplicas(TRAIN, RankSet.range(2, 4)));
     hosts.runUntilIdle();
     assertThat(optional()).isEqualTo(RankSet.none());
   }

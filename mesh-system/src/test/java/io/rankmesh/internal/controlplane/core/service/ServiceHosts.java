@@ -114,6 +114,9 @@ public final class ServiceHosts {
   /** False for hosts of an older version. */
   boolean letDeletionsExpire = true;
 
+  /** Whether the test itself ends the time in which senders may not know a new replica. */
+  boolean doSendersLag;
+
   /**
    * Returns the name of a node's disk. Two nodes have the same if one returns with a new address.
    */
@@ -338,7 +341,8 @@ public final class ServiceHosts {
         follow(plan.host().node(), plan.toMessage(scene.epoch()));
       }
     } else if (request instanceof Effect.StartDeadline timer
-        && timer.deadline() instanceof Effect.Deadline.Planning) {
+        && (timer.deadline() instanceof Effect.Deadline.Planning
+            || (timer.deadline() instanceof Effect.Deadline.NewReplicas && !doSendersLag))) {
       scene.deadlineExpires(timer.deadline());
     } else if (request instanceof Effect.StartDeadline timer) {
       isPostponed |= timer.deadline() instanceof Effect.Deadline.Rebalance;
