@@ -119,6 +119,7 @@ final class ShardFiles {
 
   /** Notes that a preparation has succeeded. */
   synchronized void onLoaded(int shard) {
+    tried.remove(shard);
     note(shard, /* hasFiles= */ true);
   }
 

@@ -198,6 +198,21 @@ class ShardFilesTest {
   }
 
   @Test
+  void aShardThatWasLoadedAgainCanBeDeletedAgainAtOnce() {
+    ShardFiles files = start();
+    runCalls();
+    files.deleteAny(Stream.of(0), ALWAYS);
+    runCalls();
+
+    disk.add(0);
+    files.onLoaded(0);
+    files.refresh();
+    runCalls();
+
+    assertThat(files.deletable()).contains(0);
+  }
+
+  @Test
   @DisplayName("HA-43: a deletion that hangs holds up the others only until it is overdue")
   void aDeletionHangs() {
     ShardFiles files = start();
