@@ -18,6 +18,7 @@ import io.rankmesh.internal.service.ServiceClient;
 import io.rankmesh.internal.service.ShardReceivers;
 import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.topology.ActorId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -97,13 +98,9 @@ record AskSender<R>(
     Route<R, T> route =
         routing.to(receivers, sink -> telemetry.isEmpty() ? sink : telemetry.get().ofResult(sink));
     ReplySink<R, T> sink = route.sink();
-    AskTimeout left = timeout;
-    AskTimeout idleLeft = idleTimeout;
     if (attempt.isPresent()) {
       attempt.get().whenReplaced(() -> telemetry.ifPresent(AskTelemetry::onReplaced));
       sink = new UnlessReplaced<>(attempt.get(), sink);
-      left = timeout.after(attempt.get().waited());
-      idleLeft = idleTimeout.after(attempt.get().waited());
     }
     AskMessages<?, R> request =
         receivers.hasReplicas()
@@ -115,8 +112,9 @@ record AskSender<R>(
         new Gather.Request<>(
             receivers,
             wrap.apply(request),
-            left,
-            idleLeft,
+            timeout,
+            idleTimeout,
+            attempt.map(EarlyMessages.Attempt::waited).orElse(Duration.ZERO),
             sender,
             route.fanout(),
             sink,

@@ -314,7 +314,7 @@ public final class Mesh implements Extension, AutoCloseable {
    * @param spec a further call with the same name keeps the behaviour and options of the first
    * @return the members, at once. The handle is valid as long as this node runs.
    * @throws IllegalArgumentException if this node has declared the name with another shape or
-   *     message type
+   *     message type, or only one of the declarations has replicas
    */
   public <M> ActorMesh<M> service(ServiceSpec<M> spec) {
     ServiceSpec<?> first = services.declare(spec);

@@ -150,6 +150,16 @@ class WorldTest {
   }
 
   @Test
+  void onlyAServiceHasReplicas() {
+    ActorMesh<Command> mesh = spawn(create("single", "slot=1"));
+    Ask<Heard> ask = mesh.ask(Heard.class, Echo.Recall::new);
+
+    assertThatThrownBy(ask::asReplicaRead).hasMessageContaining("asReplicaRead needs a service");
+    assertThatThrownBy(ask::gatherReplicas).hasMessageContaining("gatherReplicas needs a service");
+    assertThatThrownBy(() -> mesh.replica(0)).hasMessageContaining("replica needs a service");
+  }
+
+  @Test
   @DisplayName("a member that does not reply in time fails, and the failure names the member")
   void aMemberThatDoesNotAnswerFails() {
     ActorMesh<Command> mesh = spawn(create("silent", "slot=3"));

@@ -65,7 +65,7 @@ class ApplicationThreadsTest {
   /** Patterns of the methods whose callbacks need no test, with the reason. */
   private static final Map<String, String> EXEMPT =
       Map.of(
-          "Slice.select|ValueMesh.(of|map|reduce)|StopReport.of|Reply.*fold|TestRank.cast|ServiceSpec.with.*",
+          "Slice.select|ValueMesh.(of|map|reduce)|StopReport.of|Reply.*fold|TestRank.cast|ServiceSpec.with(Replicas|MemoryPerRank)",
           "calls it before it returns, without a mesh",
           "Mesh.(onClose|connectThrough|Provider.connect)",
           "runs in the thread that starts or closes a mesh",

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
@@ -24,6 +25,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.concurrent.Background;
 import io.rankmesh.internal.diagnostics.WorldTimeline.TimelineEntry;
+import io.rankmesh.internal.service.ServiceClient;
 import io.rankmesh.service.LocalShards;
 import io.rankmesh.service.MemberState;
 import io.rankmesh.service.Preparation;
@@ -51,6 +53,8 @@ import org.junit.jupiter.api.Test;
 
 /** A service of two shards on real nodes, whose number of replicas changes while it is in use. */
 class GrowingServiceTest {
+  private static final int NONE = -1;
+
   /** Its own node is the front end, and never declares the service. */
   private final TestMesh mesh = TestMesh.start();
 
@@ -60,14 +64,17 @@ class GrowingServiceTest {
   private final AtomicInteger loads = new AtomicInteger();
   private final AtomicBoolean isOver = new AtomicBoolean();
 
-  /** The numbers that each member has received, by {@code shard/replica}. */
-  private final Map<String, List<Integer>> received = new ConcurrentHashMap<>();
+  /** The last number that each member has received, by {@code shard/replica}. */
+  private final Map<String, AtomicInteger> received = new ConcurrentHashMap<>();
 
   /** Each load waits for it. */
   private volatile CompletableFuture<String> data = CompletableFuture.completedFuture("");
 
   /** Each start of a member waits for it, as for a catch-up. */
   private volatile CompletableFuture<?> catchUp = CompletableFuture.completedFuture(null);
+
+  /** Each stop of a member waits for it. */
+  private volatile CompletableFuture<?> cleanUp = CompletableFuture.completedFuture(null);
 
   sealed interface Command extends MeshSerializable {}
 
@@ -91,6 +98,7 @@ class GrowingServiceTest {
   void stop() {
     isOver.set(true);
     catchUp.complete(null);
+    cleanUp.complete(null);
     data.complete("");
     mesh.close();
   }
@@ -115,21 +123,32 @@ class GrowingServiceTest {
 
   private Behavior<Command> member(SpawnContext spawn) {
     String name = spawn.rank() + "/" + spawn.replica();
-    List<Integer> numbers = new CopyOnWriteArrayList<>();
-    received.put(name, numbers);
+    AtomicInteger last = new AtomicInteger(NONE);
+    received.put(name, last);
     catchUp.join();
-    return Behaviors.receiveMessage(command -> {
-      switch (command) {
-        case Query query -> query.replyTo().tell(spawn.rank());
-        case Put(int number) -> {
-          if (!numbers.isEmpty() && numbers.getLast() != number - 1) {
-            violations.add(name + " got " + number + " after " + numbers.getLast());
-          }
-          numbers.add(number);
-        }
-      }
-      return Behaviors.same();
-    });
+    return Behaviors.receive(Command.class)
+        .onMessage(
+            Query.class,
+            query -> {
+              query.replyTo().tell(spawn.rank());
+              return Behaviors.same();
+            })
+        .onMessage(
+            Put.class,
+            put -> {
+              int before = last.getAndSet(put.number());
+              if (before != NONE && before != put.number() - 1) {
+                violations.add(name + " got " + put.number() + " after " + before);
+              }
+              return Behaviors.same();
+            })
+        .onSignal(
+            PostStop.class,
+            _ -> {
+              cleanUp.join();
+              return Behaviors.same();
+            })
+        .build();
   }
 
   private ActorSystem<?> join(int version, int replicas) {
@@ -246,6 +265,26 @@ class GrowingServiceTest {
     assertThat(timeline("index")).doesNotContain("recovered");
   }
 
+  @Test
+  @DisplayName("AM-17: a message to a service that is stopping reaches all replicas of the next")
+  void aMessageWaitsForTheReplicasOfTheNextService() {
+    IntStream.range(0, 2).forEach(_ -> join(/* version= */ 1, /* replicas= */ 2));
+    ActorMesh<Command> index = frontEnd();
+    get(admin.setReplicas("index", 1));
+    awaitReplicas(index, 1, 1);
+    ServiceClient known = (ServiceClient) mesh.mesh().serviceClient(spec(/* replicas= */ 2));
+    cleanUp = new CompletableFuture<>();
+    var stopped = mesh.mesh().stop(List.of(new WorldId("index")), Duration.ofDays(1));
+    Waiting.until(
+        "the news of the stop", () -> known.world().watch().state().summary().isStopping());
+
+    var replies = query(index).gatherReplicas();
+    cleanUp.complete(null);
+
+    get(stopped);
+    assertThat(get(replies)).hasSize(4);
+  }
+
   private List<String> timeline(String ranks) {
     return get(admin.timeline(SliceName.parse(ranks), Optional.empty())).entries().stream()
         .map(TimelineEntry::text)
@@ -285,7 +324,7 @@ class GrowingServiceTest {
 
     catchUp.complete(null);
     assertThat(get(replies)).hasSize(4);
-    assertThat(received.values()).allMatch(numbers -> numbers.getLast() == 100);
+    assertThat(received.values()).allMatch(last -> last.get() == 100);
     assertThat(violations).isEmpty();
   }
 
@@ -335,10 +374,10 @@ class GrowingServiceTest {
         /* replicas= */ 2);
     ActorMesh<Command> index = frontEnd();
     awaitReplicas(index, 2, 2);
-    CompletableFuture<?> traffic = repeat(_ -> read(index));
     data = new CompletableFuture<>();
     get(admin.setReplicas("index", 3));
     IntStream.range(0, 2).forEach(_ -> join(/* version= */ 1, /* replicas= */ 2));
+    CompletableFuture<?> traffic = repeat(_ -> read(index));
 
     lost.terminate();
     get(lost.getWhenTerminated());

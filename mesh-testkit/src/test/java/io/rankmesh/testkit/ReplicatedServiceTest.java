@@ -157,6 +157,34 @@ class ReplicatedServiceTest {
   }
 
   @Test
+  void anEarlyAskKeepsTheMessagesThatItsFunctionCreatedAtTheCall() {
+    ActorSystem<?> second = mesh.join();
+    List<Integer> calls = new CopyOnWriteArrayList<>();
+    ServiceSpec<Query> spec = spec("shard=2", rank -> {}).withReplicas(2);
+    ServiceClient client = (ServiceClient) Mesh.get(first).serviceClient(spec);
+    var replies =
+        Mesh.get(first)
+            .service("index", Query.class)
+            .join()
+            .askEach(
+                Integer.class,
+                (shard, replyTo) -> {
+                  calls.add(shard);
+                  return new Query(replyTo);
+                })
+            .withTimeout(Duration.ofDays(1))
+            .gatherReplicas();
+    assertThat(client.early().isNeeded()).isTrue();
+
+    List.of(first, second).forEach(node -> Mesh.get(node).service(spec));
+
+    assertThat(get(replies))
+        .isNotEmpty()
+        .allMatch(it -> it.reply().equals(new Reply.Value<>(it.shard() + 2 * it.replica())));
+    assertThat(calls).containsExactly(0, 1);
+  }
+
+  @Test
   void aKeySelectsTheSameShardThroughAHandleThatIsFoundByName() {
     ActorMesh<Query> index = start("shard=3");
 
@@ -203,6 +231,7 @@ class ReplicatedServiceTest {
 
   @Test
   void aReadWaitsForTheFirstReplicaThatHasLoaded() {
+    ActorSystem<?> second = mesh.join();
     CompletableFuture<String> never = new CompletableFuture<>();
     Function<CompletableFuture<String>, ServiceSpec<Query>> loading =
         data ->
@@ -216,7 +245,7 @@ class ReplicatedServiceTest {
     ActorMesh<Query> index = Mesh.get(first).service(loading.apply(never));
     ServiceClient known = (ServiceClient) Mesh.get(first).serviceClient(loading.apply(never));
     Waiting.until("the load of replica 0", () -> known.state(0) == MemberState.LOADING);
-    Mesh.get(mesh.join()).service(loading.apply(gate));
+    Mesh.get(second).service(loading.apply(gate));
     Waiting.until("the load of replica 1", () -> known.state(1) == MemberState.LOADING);
     CompletableFuture<Integer> early = read(index).one();
 
@@ -260,6 +289,8 @@ class ReplicatedServiceTest {
     ActorMesh<Query> index = start("shard=3");
     ServiceSpec<Query> larger = spec("shard=4", rank -> {}).withReplicas(2);
     assertThatThrownBy(() -> Mesh.get(first).service(larger)).hasMessageContaining("shard=3");
+    assertThatThrownBy(() -> Mesh.get(first).service(spec("shard=3", rank -> {})))
+        .hasMessageContaining("with replicas");
     assertThatThrownBy(read(index)::one).hasMessageContaining("forKey");
     assertThatThrownBy(read(index)::gatherReplicas).hasMessageContaining("asReplicaRead");
     assertThatThrownBy(() -> index.sliceByLabel("zone", "a")).hasMessageContaining("replicas");

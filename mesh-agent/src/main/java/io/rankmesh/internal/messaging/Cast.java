@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * Router#copiesLocalMessages copies local messages}.
  */
 public final class Cast {
+  private static final Outbox.Bodies SAME_ON_ALL_NODES = (position, node) -> Optional.empty();
+
   private final Router router;
   private final Receivers receivers;
   private final List<Message> messages =
@@ -46,7 +48,7 @@ public final class Cast {
   /** Present only for a copy, which can be withdrawn. */
   private @Nullable List<Receipt> sent;
 
-  private Outbox.Bodies onOtherNode = (position, node) -> Optional.empty();
+  private Outbox.Bodies onOtherNode = SAME_ON_ALL_NODES;
 
   /** The two bodies of a message: one for receivers on this node, and one for all others. */
   private record Message(MessageBody here, MessageBody elsewhere) {}
@@ -106,14 +108,30 @@ public final class Cast {
     return cast;
   }
 
+  /** Keeps the messages of {@link #ofEachNode} as they are if a rank moves. Returns this cast. */
+  public Cast forAnyNode() {
+    onOtherNode = SAME_ON_ALL_NODES;
+    return this;
+  }
+
   /**
-   * Returns a copy for any receivers, which has only the serialized message, and can be {@linkplain
-   * #withdraw withdrawn}. A cast with a message for each receiver must keep its receivers.
+   * Returns a copy that has only the serialized messages, and can be {@linkplain #withdraw
+   * withdrawn}.
+   *
+   * @param others replicas of the same shards. If they differ from this cast's, each gets the
+   *     message of the first receiver of its shard.
    */
   public Cast copyFor(Receivers others) {
     Cast copy = new Cast(router, others);
-    messages.forEach(
-        message -> copy.messages.add(new Message(message.elsewhere(), message.elsewhere())));
+    IntStream sources =
+        messages.size() == 1 || others.equals(receivers)
+            ? IntStream.range(0, messages.size())
+            : IntStream.range(0, others.size())
+                .map(others.groups().orElseThrow()::groupOf)
+                .map(receivers.groups().orElseThrow()::start);
+    sources
+        .mapToObj(position -> messages.get(position).elsewhere())
+        .forEach(body -> copy.messages.add(new Message(body, body)));
     copy.payloadBytes = payloadBytes;
     copy.onOtherNode = onOtherNode;
     copy.sent = new CopyOnWriteArrayList<>();

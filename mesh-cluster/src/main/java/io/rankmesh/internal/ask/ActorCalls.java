@@ -259,6 +259,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
                 Timeouts.limited(idleTimeout.multipliedBy(ClientSettings.TOTAL_TO_IDLE_TIMEOUT)),
                 perMib),
             new AskTimeout(Timeouts.limited(idleTimeout), perMib),
+            /* waited= */ Duration.ZERO,
             Optional.empty(),
             Fanout.ALL,
             ReplySink.gather(agents.size(), all -> all),

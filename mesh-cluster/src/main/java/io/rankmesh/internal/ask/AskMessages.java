@@ -9,6 +9,8 @@ import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.messaging.Template;
 import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -66,8 +68,7 @@ public sealed interface AskMessages<M, R> {
       implements AskMessages<M, R> {
     @Override
     public Prepared prepare(Caller caller) {
-      return new Prepared(
-          caller.withOwnRefs(message), Optional.empty(), /* expectsStatus= */ false);
+      return caller.forEach(message);
     }
 
     @Override
@@ -129,6 +130,23 @@ public sealed interface AskMessages<M, R> {
               ? Cast.ofAll(router, receivers, template)
               : this.<R>withOwnRefs((position, replyTo) -> message.apply(replyTo));
       return new Prepared(cast, slot, expectsStatus);
+    }
+
+    /**
+     * Creates a message for each recipient. If all are {@link Template}s with the same slot, they
+     * suit any node, and so are never created again.
+     */
+    <R> Prepared forEach(BiFunction<Integer, ActorRef<R>, ?> message) {
+      Set<Optional<String>> slots = new CopyOnWriteArraySet<>();
+      Cast cast =
+          this.<R>withOwnRefs((position, replyTo) -> {
+            Object created = message.apply(position, replyTo);
+            slots.add(Template.slot(created, replyTo));
+            return created;
+          });
+      Optional<String> slot = slots.size() == 1 ? slots.iterator().next() : Optional.empty();
+      return new Prepared(
+          slot.isPresent() ? cast.forAnyNode() : cast, slot, /* expectsStatus= */ false);
     }
 
     /** Creates each message with the reply reference that it will have on its recipient's node. */

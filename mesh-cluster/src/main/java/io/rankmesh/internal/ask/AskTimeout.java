@@ -10,7 +10,6 @@ import java.time.Duration;
  * @param perMib time that is added for each full MiB
  */
 public record AskTimeout(Duration base, Duration perMib) {
-  private static final Duration SHORTEST = Duration.ofMillis(1);
   private static final Duration LONG_RUNNING = Duration.ofMinutes(5);
 
   public AskTimeout {
@@ -20,12 +19,6 @@ public record AskTimeout(Duration base, Duration perMib) {
   /** Returns a timeout that is the same for every request. */
   public static AskTimeout fixed(Duration timeout) {
     return new AskTimeout(timeout, Duration.ZERO);
-  }
-
-  /** Returns the remainder of this timeout after a wait. It is always positive. */
-  public AskTimeout after(Duration waited) {
-    Duration left = base.minus(waited);
-    return new AskTimeout(left.compareTo(SHORTEST) < 0 ? SHORTEST : left, perMib);
   }
 
   /** Returns whether the reply may take minutes, whatever the size of the request. */

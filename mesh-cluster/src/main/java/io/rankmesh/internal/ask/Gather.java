@@ -102,6 +102,7 @@ public final class Gather<R, T> implements WorldWatch.Listener {
    *
    * @param timeout maximum time for a reply
    * @param idleTimeout maximum time between two replies
+   * @param waited how much of the timeouts has passed in an earlier attempt
    * @param caller the actor that asks; empty if the caller is not an actor on a proc
    * @param telemetry empty if the request is neither traced nor observed
    */
@@ -110,6 +111,7 @@ public final class Gather<R, T> implements WorldWatch.Listener {
       AskMessages<?, R> messages,
       AskTimeout timeout,
       AskTimeout idleTimeout,
+      Duration waited,
       Optional<ActorId> caller,
       Fanout fanout,
       ReplySink<R, T> sink,
@@ -189,10 +191,11 @@ public final class Gather<R, T> implements WorldWatch.Listener {
         request.messages().prepare(new AskMessages.Caller(router, refs, receivers, id));
     long bytes = messages.cast().transferBytes();
     Duration timeout = request.timeout().forSize(bytes);
-    long sentAt = AwakeClock.nanos();
+    long waited = request.waited().toNanos();
+    long sentAt = AwakeClock.nanos() - waited;
     long now = timing.clock().getAsLong();
-    deadlines = new Deadlines(timeout, request.idleTimeout().forSize(bytes), now);
-    checkDeadlinesAfter(deadlines.remaining(now));
+    deadlines = new Deadlines(timeout, request.idleTimeout().forSize(bytes), now - waited);
+    checkDeadlinesAfter(Math.max(0, deadlines.remaining(now)));
     ReplyAddress replyTo =
         new ReplyAddress(
             router.links().self(),

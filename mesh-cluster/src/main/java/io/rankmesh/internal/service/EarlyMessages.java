@@ -154,7 +154,7 @@ public final class EarlyMessages {
     return Callbacks.forCaller(entry.result);
   }
 
-  /** Holds the messages from now on, because the service has no world. */
+  /** Holds the messages from now on, because the service has stopped or is stopping. */
   void hold() {
     isOver = false;
     isHolding = true;

@@ -127,8 +127,8 @@ public final class ServiceClient implements Directory, ObservedService {
   }
 
   /**
-   * Completes when this node's messages wait for a rank. Its member may start then: what it finds
-   * when it catches up includes every write that a sender has not waited for.
+   * Completes when this node has learned that a rank is required. Its member starts only then, so
+   * it finds in the database all writes whose messages it has missed while it was optional.
    */
   public CompletableFuture<Done> whenRequired(int rank) {
     CompletableFuture<Done> admission =
@@ -260,8 +260,8 @@ public final class ServiceClient implements Directory, ObservedService {
       hasAskedForNews.set(false);
       admissions.keySet().forEach(this::admit);
     }
-    if (change.before().isCreated() != change.after().isCreated()) {
-      if (!change.after().isCreated()) {
+    if (areReplicasKnown(change.before()) != areReplicasKnown(change.after())) {
+      if (!areReplicasKnown(change.after())) {
         early.hold();
       } else if (current().ranks().equals(firstReplicas.ranks())
           || conflictWith(change.after()).isPresent()) {
@@ -376,6 +376,14 @@ public final class ServiceClient implements Directory, ObservedService {
             .filter(WorldCause.CannotStop.class::isInstance)
             .findFirst()
         : Optional.empty();
+  }
+
+  /**
+   * A service that stops loses the numbers that were set, so the next one may have other replicas.
+   */
+  private static boolean areReplicasKnown(CachedWorld world) {
+    return world.isCreated()
+        && !(world.summary().isStopping() && world.summary().replicas().isPresent());
   }
 
   private Optional<FailureCause> conflictWith(CachedWorld world) {

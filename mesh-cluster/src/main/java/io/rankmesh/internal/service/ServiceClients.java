@@ -28,11 +28,14 @@ public final class ServiceClients {
   /**
    * Returns the first declaration of a service on this node.
    *
-   * @throws IllegalArgumentException if that has another shape or type of messages
+   * @throws IllegalArgumentException if that has another shape or type of messages, or only one of
+   *     the two has replicas
    */
   public ServiceSpec<?> declare(ServiceSpec<?> spec) {
     ServiceSpec<?> first = declarations.computeIfAbsent(spec.id(), _ -> spec);
-    if (!first.shape().equals(spec.shape()) || !first.messages().equals(spec.messages())) {
+    if (!first.shape().equals(spec.shape())
+        || !first.messages().equals(spec.messages())
+        || first.replicas().isPresent() != spec.replicas().isPresent()) {
       throw declaredOtherwise(first);
     }
     return first;
@@ -40,8 +43,12 @@ public final class ServiceClients {
 
   private static IllegalArgumentException declaredOtherwise(ServiceSpec<?> first) {
     return new IllegalArgumentException(
-        "service %s: this node has already declared it with the shape %s and messages of %s; choose another name"
-            .formatted(first.id(), first.shape(), first.messages().getName()));
+        "service %s: this node has already declared it %s replicas, with the shape %s and messages of %s; choose another name"
+            .formatted(
+                first.id(),
+                first.replicas().isPresent() ? "with" : "without",
+                first.shape(),
+                first.messages().getName()));
   }
 
   public ServiceClient of(ServiceSpec<?> declaration) {

@@ -75,6 +75,7 @@ class GatherTest {
   private final AtomicLong clock = new AtomicLong();
   private AskTimeout timeout = AskTimeout.fixed(HOUR);
   private byte[] data = new byte[0];
+  private Duration waited = Duration.ZERO;
   private Duration lateReports = Duration.ofSeconds(1);
 
   record Ask(byte[] data, ActorRef<String> replyTo) implements MeshSerializable {}
@@ -219,6 +220,23 @@ class GatherTest {
 
     assertThat(failures())
         .containsExactly("train[0].echo[0]: did not reply; no member has replied for 1800000 ms");
+  }
+
+  @Test
+  void theWaitOfAnEarlierAttemptShortensOnlyTheFirstGapBetweenReplies() {
+    waited = Duration.ofMinutes(10);
+
+    membersFailAfterTheIdleTimeout();
+  }
+
+  @Test
+  void theWaitOfAnEarlierAttemptCountsTowardsTheTimeout() {
+    waited = Duration.ofMinutes(50);
+    start("echo", Ask.class, /* idleTimeout= */ HOUR);
+
+    pass(Duration.ofMinutes(11));
+
+    assertThat(failures()).hasSize(2).allMatch(text -> text.endsWith("within 3600000 ms"));
   }
 
   @Test
@@ -368,6 +386,7 @@ class GatherTest {
             inquiry,
             timeout,
             AskTimeout.fixed(idleTimeout),
+            waited,
             Optional.empty(),
             Fanout.ALL,
             sink,
