@@ -126,6 +126,7 @@ final class PlacementChecker {
   /**
    * Returns whether a host could take a rank right now, by what a control plane knows. While ranks
    * leave a host or wait to, its free room may be kept for a larger rank that waits for theirs too.
+   * Any room may be kept for a service whose starts are on hold.
    */
   boolean couldTake(MeshState state, WorldState world, HostNode host, int rank) {
     return state.hosts().isUsable(host, world)
@@ -138,6 +139,8 @@ final class PlacementChecker {
                 + rankBytes(world.id(), rank)
             <= capacity(state, host)
         && canRun(world, host, rank)
+        && (rankBytes(world.id(), rank) == 0
+            || ServiceWorkload.allIn(state).stream().noneMatch(any -> any.group().isHeld()))
         && (rankBytes(world.id(), rank) == 0
             || ServiceWorkload.allIn(state).stream()
                 .noneMatch(any -> waitsForRoom(any) || isLosingPlace(state, any))

@@ -67,7 +67,8 @@ class ServiceSimulationTest {
         930_000_000_186L,
         930_000_000_608L,
         950_000_002_257L,
-        960_000_008_159L
+        960_000_008_159L,
+        271_000_000_013L
       })
   void aSeedThatHasOnceFailedPasses(long seed) {
     Seeds.run(LongStream.of(seed), ServiceSimulation::new);
