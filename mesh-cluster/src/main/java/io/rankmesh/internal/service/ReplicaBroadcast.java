@@ -35,6 +35,11 @@ public final class ReplicaBroadcast<R, T> implements Fanout, ReplySink<R, T> {
   private final BitSet decided = new BitSet();
 
   /**
+   * The positions that were dispensable at the start. The {@link Backlog} may drop their requests.
+   */
+  private final BitSet wereDispensable = new BitSet();
+
+  /**
    * @param isDispensable whether the replica was that when its reply arrived
    */
   private record Result<R>(int rank, Reply<R> reply, boolean isDispensable) {
@@ -52,6 +57,9 @@ public final class ReplicaBroadcast<R, T> implements Fanout, ReplySink<R, T> {
     this.onShard = onShard;
     this.sink = sink;
     this.results = new ArrayList<>(Collections.nCopies(receivers.size(), null));
+    IntStream.range(0, receivers.size())
+        .filter(receivers::isDispensable)
+        .forEach(wereDispensable::set);
   }
 
   /**
@@ -95,8 +103,7 @@ public final class ReplicaBroadcast<R, T> implements Fanout, ReplySink<R, T> {
   @Override
   public void onReply(int position, Reply<R> reply) {
     results.set(
-        position,
-        new Result<>(receivers.ranks()[position], reply, receivers.isDispensable(position)));
+        position, new Result<>(receivers.ranks()[position], reply, isDispensable(position)));
     review(groups.groupOf(position));
   }
 
@@ -111,6 +118,15 @@ public final class ReplicaBroadcast<R, T> implements Fanout, ReplySink<R, T> {
     IntStream.range(0, groups.count()).forEach(this::review);
   }
 
+  /** A replica that has become required since the start counts only if no earlier one is left. */
+  private boolean isDispensable(int position) {
+    int group = groups.groupOf(position);
+    return receivers.isDispensable(position)
+        || (wereDispensable.get(position)
+            && IntStream.range(groups.start(group), groups.end(group))
+                .anyMatch(other -> !wereDispensable.get(other) && !receivers.isDispensable(other)));
+  }
+
   /** Passes on the results of a shard, as soon as it can do without those that are missing. */
   private void review(int group) {
     if (decided.get(group)) {
@@ -121,7 +137,7 @@ public final class ReplicaBroadcast<R, T> implements Fanout, ReplySink<R, T> {
       Result<R> result = results.get(other);
       if (result != null) {
         all.add(result);
-      } else if (!receivers.isDispensable(other)) {
+      } else if (!isDispensable(other)) {
         return;
       }
     }
