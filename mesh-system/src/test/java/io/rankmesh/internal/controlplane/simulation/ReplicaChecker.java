@@ -164,7 +164,10 @@ final class ReplicaChecker {
         now.table());
   }
 
-  /** A sender that does not know a rank sends it nothing, so its member must not start yet. */
+  /**
+   * A sender that does not know a rank sends it nothing, so its member must not start while another
+   * replica can take the message.
+   */
   private void checkRequiredLate(ProcId proc, ShardMap before, ShardMap now) {
     int rank = proc.rank().value();
     if (!before.contains(rank)) {
@@ -172,7 +175,12 @@ final class ReplicaChecker {
     }
     if (!now.isOptional(rank) && addedAt.containsKey(proc)) {
       long known = mesh.clock.now() - addedAt.remove(proc);
-      check(known >= ReplicaTable.SENDER_LAG.toMillis(), "%s is required after %s ms", proc, known);
+      check(
+          known >= ReplicaTable.SENDER_LAG.toMillis()
+              || now.otherReplicas(rank).findAny().isEmpty(),
+          "%s is required after %s ms",
+          proc,
+          known);
     }
   }
 

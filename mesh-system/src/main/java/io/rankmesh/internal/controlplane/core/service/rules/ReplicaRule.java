@@ -8,18 +8,12 @@ import io.rankmesh.service.WaitReason;
 /**
  * A host has at most one replica of each shard, because a second one would take memory and survive
  * no further crash. A moving replica counts on both of its hosts.
- *
- * <p>The code of a host that declares no replicas may count on being alone with its shard. Such
- * hosts get only replica 0, so that no two of them run a shard.
  */
 final class ReplicaRule implements Rule {
   private static final Ruling REPLICA_ON_HOST = new Ruling.No(WaitReason.REPLICA_ON_HOST);
 
   @Override
   public Ruling mayTake(ServiceRank rank, Host host, Purpose purpose) {
-    if (!rank.isFirstReplica() && host.report().replicas().isEmpty()) {
-      return UsableRule.NO_HOST;
-    }
     Ruling ruling = Ruling.YES;
     for (ServiceRank other : rank.otherReplicas()) {
       if (other.isPlannedOn(host) || (other.runsOn(host) && other.hasMember())) {

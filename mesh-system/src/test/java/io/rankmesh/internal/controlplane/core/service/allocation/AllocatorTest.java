@@ -355,4 +355,15 @@ class AllocatorTest {
 
     assertThat(phases()).isEmpty();
   }
+
+  @Test
+  void aNodeWithoutReplicasDoesNotHideWhyTheOthersRefuseAReplica() {
+    Fleet fleet =
+        new Fleet()
+            .nodes("ab", /* capacity= */ 0)
+            .index("replica=2,shard=1", /* rankBytes= */ 0, "b?");
+    fleet.node("a").declaresReplicas = false;
+
+    assertThat(fleet.plan().obstacles().get(1).reason()).isEqualTo(WaitReason.REPLICA_ON_HOST);
+  }
 }

@@ -65,6 +65,7 @@ final class Fleet {
     boolean isReady = true;
     boolean isProven = true;
     boolean hasReported = true;
+    boolean declaresReplicas = true;
     FailedStarts failed = FailedStarts.NONE;
 
     /** Ranks that take memory although the control plane has not assigned them. */
@@ -223,7 +224,7 @@ final class Fleet {
         Optional.of(Duration.ofMinutes(1)),
         service.bytes.max(),
         Optional.of(service.bytes).filter(bytes -> bytes.min() < bytes.max()),
-        service.replicas,
+        service.replicas.filter(_ -> node.declaresReplicas),
         /* returnTimeout= */ Duration.ZERO,
         node.files,
         /* deletable= */ Optional.empty(),
