@@ -186,7 +186,7 @@ final class ReplicaChecker {
 
   /** Returns whether a change of replicas has come after the last change of the nodes. */
   boolean isResizeLatestChange() {
-    return resizedAt >= mesh.checker.services.nodesChangedAt();
+    return resizedAt >= mesh.checker.services.rebalanceDueAt();
   }
 
   /** Returns whether a shard may stay where it is, because only others have changed since then. */

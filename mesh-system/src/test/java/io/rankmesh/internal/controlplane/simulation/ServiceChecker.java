@@ -40,6 +40,7 @@ final class ServiceChecker {
   private List<Object> nodes = List.of();
 
   private long nodesChangedAt;
+  private long rebalanceDueAt;
 
   ServiceChecker(Mesh mesh) {
     this.mesh = mesh;
@@ -64,19 +65,24 @@ final class ServiceChecker {
     return mesh.clock.now() - nodesChangedAt <= Times.LIMITS.rebalanceDelay().toMillis();
   }
 
-  long nodesChangedAt() {
-    return nodesChangedAt;
+  /** Returns when a host has last come or gone, or has become ready in an update. */
+  long rebalanceDueAt() {
+    return rebalanceDueAt;
   }
 
   private void noteNodes(Plane plane) {
     List<Object> now =
         new ArrayList<>(List.of(plane, plane.hasTakenOver(), plane.state().hosts().all()));
+    boolean areSame = nodes.size() >= now.size() && nodes.subList(0, now.size()).equals(now);
     for (Map<HostNode, ServiceReport> reports : plane.state().hosts().declarations().values()) {
       now.add(reports.values().stream().map(ServiceReport::isReady).toList());
     }
     if (!now.equals(nodes)) {
       nodes = now;
       nodesChangedAt = mesh.clock.now();
+      if (!areSame || plane.state().hosts().haveMixedVersions()) {
+        rebalanceDueAt = nodesChangedAt;
+      }
     }
   }
 

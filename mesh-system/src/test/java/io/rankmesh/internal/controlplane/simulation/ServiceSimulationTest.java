@@ -68,7 +68,10 @@ class ServiceSimulationTest {
         930_000_000_608L,
         950_000_002_257L,
         960_000_008_159L,
-        271_000_000_013L
+        271_000_000_013L,
+        275_000_002_547L,
+        275_000_002_642L,
+        275_000_004_055L
       })
   void aSeedThatHasOnceFailedPasses(long seed) {
     Seeds.run(LongStream.of(seed), ServiceSimulation::new);

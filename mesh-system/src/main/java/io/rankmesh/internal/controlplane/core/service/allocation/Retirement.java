@@ -69,12 +69,17 @@ final class Retirement implements Chains.Moves {
     while (kept.size() > shard.wantedReplicas()) {
       ServiceRank least = Collections.min(kept, order);
       kept.remove(least);
-      if (least.isServing()
+      if (mayServe(least)
           && kept.stream().noneMatch(other -> other.isServing() && !isFaulty(other))) {
         return; // it stays until another one can answer
       }
       least.decide(Decision.RETIRED);
     }
+  }
+
+  /** After a takeover, a host may report a member before its proc has rejoined. */
+  private static boolean mayServe(ServiceRank rank) {
+    return rank.hasMember() && rank.host().report().serving().contains(rank.number());
   }
 
   private static boolean isFaulty(ServiceRank rank) {

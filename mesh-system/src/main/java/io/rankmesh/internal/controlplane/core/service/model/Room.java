@@ -14,6 +14,7 @@ public final class Room {
   private long peakBytes;
   private int rankCount;
   private long weight;
+  private long departingBytes;
 
   Room(NodeInfo node) {
     this(node.resources().capacityBytes());
@@ -68,6 +69,15 @@ public final class Room {
   /** Returns the part of the capacity that ranks of this {@link #weight} use. */
   public double shareOf(double weight) {
     return weight / Math.max(1, capacityBytes);
+  }
+
+  /** Returns the memory of the ranks that were moving away before this plan, and need not. */
+  public long departingBytes() {
+    return departingBytes;
+  }
+
+  void countDeparting(long bytes) {
+    departingBytes += bytes;
   }
 
   /** Adds planned replicas of a shard, or subtracts them. */

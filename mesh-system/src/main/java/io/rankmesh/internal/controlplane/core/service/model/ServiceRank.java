@@ -47,6 +47,8 @@ public final class ServiceRank {
     }
     if (runsOn(host) && hasOverdueMove()) {
       host.room().count(host.bytesOf(this), 0); // it may never leave
+    } else if (target.isPresent() && !isUrgent()) {
+      host.room().countDeparting(host.bytesOf(this));
     }
     this.decision = target.map(Decision::on).orElseGet(this::staying);
     Optional.ofNullable(decision.host()).ifPresent(planned -> planned.addFromSnapshot(this));

@@ -59,11 +59,20 @@ final class Blame {
     return 2 * service.servingShards() >= service.shards().size();
   }
 
+  /**
+   * A move that is not urgent frees no room here. It could otherwise shift the blame to its own new
+   * host, be cancelled for that, and begin again, for ever.
+   */
+  private static boolean hasRoom(Host host, ServiceRank rank) {
+    return host.bytesOf(rank)
+        <= Math.max(0, host.room().freeBytes() - host.room().departingBytes());
+  }
+
   /** A rank whose load is overdue on its next host too tries no third one. */
   private static boolean canTry(ServiceRank rank, Host host) {
     return !host.isBlockedFor(rank.shard())
         && rank.shard().replicas().stream().noneMatch(ServiceRank::hasOverdueMove)
-        && (host.hasRoomFor(rank)
+        && (hasRoom(host, rank)
             || rank.shard().replicas().stream().anyMatch(replica -> replica.isPlannedOn(host)));
   }
 }

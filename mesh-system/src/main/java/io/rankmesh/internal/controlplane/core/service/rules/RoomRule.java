@@ -18,7 +18,10 @@ final class RoomRule implements Rule {
       return NO_ROOM;
     }
     long bytes = host.holds(rank) ? 0 : host.bytesOf(rank);
-    return bytes == 0 || host.room().peakBytes() + bytes <= host.room().capacityBytes()
+    // What a host holds for a new rank belongs to an earlier service, which the plan may not have
+    // counted.
+    boolean needsNoMemory = rank.isNew() ? host.bytesOf(rank) == 0 : bytes == 0;
+    return needsNoMemory || host.room().peakBytes() + bytes <= host.room().capacityBytes()
         ? Ruling.YES
         : Rules.FREEING_ROOM;
   }

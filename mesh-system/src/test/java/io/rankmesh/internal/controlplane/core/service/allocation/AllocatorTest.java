@@ -4,8 +4,10 @@ import static io.rankmesh.internal.controlplane.core.service.allocation.Fleet.IN
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.internal.controlplane.core.service.model.Ruling;
+import io.rankmesh.internal.controlplane.core.service.model.Snapshot;
 import io.rankmesh.internal.controlplane.core.service.model.Snapshot.Availability;
 import io.rankmesh.internal.controlplane.core.service.rules.Purpose;
+import io.rankmesh.internal.protocol.service.PerShard;
 import io.rankmesh.internal.protocol.service.ServiceReport.FailedStarts;
 import io.rankmesh.service.WaitReason;
 import io.rankmesh.topology.WorldId;
@@ -217,11 +219,10 @@ class AllocatorTest {
   @Test
   @DisplayName("SA-38: a replica that a rule refuses does not take the priority of the only other")
   void theOnlyReplicaGetsRoomAlthoughTheOtherIsRefused() {
-    Fleet fleet =
-        new Fleet()
-            .nodes("abcd", 40)
-            .index("replica=2,shard=6", 10, "ddaabb----d-")
-            .service(new WorldId("words"), "replica=2,shard=12", 5, "bbbbccccccccdd----------");
+    fleet
+        .nodes("abcd", 40)
+        .index("replica=2,shard=6", 10, "ddaabb----d-")
+        .service(new WorldId("words"), "replica=2,shard=12", 5, "bbbbccccccccdd----------");
     fleet.node("a").availability = Availability.LEAVING;
     fleet.node("d").version = "2";
     fleet.isJoining = true;
@@ -358,12 +359,42 @@ class AllocatorTest {
 
   @Test
   void aNodeWithoutReplicasDoesNotHideWhyTheOthersRefuseAReplica() {
-    Fleet fleet =
-        new Fleet()
-            .nodes("ab", /* capacity= */ 0)
-            .index("replica=2,shard=1", /* rankBytes= */ 0, "b?");
+    fleet.nodes("ab", /* capacity= */ 0).index("replica=2,shard=1", /* rankBytes= */ 0, "b?");
     fleet.node("a").declaresReplicas = false;
 
     assertThat(fleet.plan().obstacles().get(1).reason()).isEqualTo(WaitReason.REPLICA_ON_HOST);
+  }
+
+  @Test
+  void aShardKeepsItsLastServingReplicaWhileThatHasNotRejoinedAfterATakeover() {
+    fleet.nodes("abx", /* capacity= */ 0).index("replica=2,shard=1", /* rankBytes= */ 0, "ab");
+    fleet.service(Fleet.INDEX).replicas = Optional.of(PerShard.all(1));
+    fleet.node("x").declaresReplicas = false;
+    fleet.node("a").failing = Set.of(0);
+    fleet
+        .service(Fleet.INDEX)
+        .ranks
+        .put(
+            1,
+            new Snapshot.RankInfo(
+                Snapshot.ProcState.STARTING,
+                Optional.of(fleet.node("b").id),
+                /* target= */ Optional.empty(),
+                /* isRequested= */ false,
+                Snapshot.RescueInfo.NONE));
+
+    assertThat(fleet.plan().retired()).isEmpty();
+  }
+
+  @Test
+  void aNewRankWaitsOnAnOverfullNodeEvenIfAnEarlierServiceHoldsItsMemory() {
+    fleet
+        .nodes("ab", /* capacity= */ 2)
+        .index("part=3", /* rankBytes= */ 1, "aa-")
+        .moving(/* rank= */ 1, "b");
+    fleet.node("a").closing = Set.of(2);
+
+    assertThat(fleet.ruling(/* rank= */ 2, "a"))
+        .isEqualTo(new Ruling.Wait(WaitReason.FREEING_ROOM));
   }
 }

@@ -72,6 +72,18 @@ class RolloutTest {
   }
 
   @Test
+  void aMoveThatCanBeCancelledDoesNotChangeTheStateOfItsNewHost() {
+    fleet.nodes("abx", /* capacity= */ 2).index("part=5", /* rankBytes= */ 1, "aabbx");
+    fleet.node("x").failing = Set.of(4);
+    rankFailsOn("x", /* rank= */ 4);
+    assertThat(fleet.host("x").state()).isEqualTo(NodeState.READY);
+
+    fleet.moving(/* rank= */ 0, "x");
+
+    assertThat(fleet.host("x").state()).isEqualTo(NodeState.READY);
+  }
+
+  @Test
   void mixedVersionsAreAnUpdateOnlyWhileSomethingChanges() {
     fleet.index("part=3", 0, "abx");
     assertThat(clusterState()).isEqualTo(RolloutState.STABLE);
