@@ -135,11 +135,28 @@ final class LastingFaults {
         fault() instanceof BrokenShard
             ? 0
             : 2
-                * victims.stream()
-                    .mapToLong(it -> mesh.application.smallShardsIn(Math.max(bytesOf(it), freed)))
-                    .sum();
+                    * victims.stream()
+                        .mapToLong(
+                            it -> mesh.application.smallShardsIn(Math.max(bytesOf(it), freed)))
+                        .sum()
+                + countWastedDetours(victims);
     check(others.size() <= allowed, "%s has cost loads of other shards: %s", fault(), others);
     mesh.seen.add("loads of a lasting fault counted");
+  }
+
+  /**
+   * Among unequal nodes, the balance needs detours. A service that the fault has not hit learns of
+   * it only when the last step of one fails, which wastes the step before.
+   */
+  private long countWastedDetours(List<SimulatedProc> victims) {
+    return mesh.application.capacities.size() == 1
+        ? 0
+        : loads.stream()
+            .filter(fault()::hits)
+            .map(Load::service)
+            .distinct()
+            .filter(service -> victims.stream().noneMatch(it -> it.id().world().equals(service)))
+            .count();
   }
 
   private long bytesOf(SimulatedProc member) {

@@ -144,8 +144,9 @@ final class PlacementChecker {
         && (rankBytes(world.id(), rank) == 0
             || ServiceWorkload.allIn(state).stream()
                 .noneMatch(any -> waitsForRoom(any) || isLosingPlace(state, any))
-            || ServiceWorkload.allIn(state).stream()
-                .noneMatch(any -> isAnyRankLeaving(any, host) || holdsFormerRank(any, host)));
+            || (leftoverBytes(state, host) == 0
+                && ServiceWorkload.allIn(state).stream()
+                    .noneMatch(any -> isAnyRankLeaving(any, host) || holdsFormerRank(any, host))));
   }
 
   static ShardMap shards(WorldState service) {

@@ -187,11 +187,17 @@ final class ServiceSimulation implements Seeds.History {
   /**
    * Lets one more host join the quiet mesh. A rank that the host gets may displace one other rank,
    * to keep the zones apart or to make room. A large rank counts as the small ones that fit into
-   * its place.
+   * its place. The host also lowers the fair shares of the others, which may move a rank between
+   * them if they are unequal. If starts have failed on an empty host, the new one gets a rank on
+   * trial, which may not stay.
    */
   private void countLoadsOfAJoin() {
     int before = hosts().stream().mapToInt(host -> host.procs().size()).sum();
     List<SimulatedHost> old = hosts();
+    boolean mayGetTrial =
+        old.stream()
+            .flatMap(host -> host.services.report().values().stream())
+            .anyMatch(report -> !report.failed().ranks().isEmpty() && report.serving().isEmpty());
     application.loads = 0;
     join(Node.Role.HOST);
     settle();
@@ -204,8 +210,11 @@ final class ServiceSimulation implements Seeds.History {
             .flatMap(host -> host.procs().stream())
             .mapToLong(proc -> application.smallShardsIn(service.bytesOf(proc.rank())))
             .sum();
+    boolean areHostsUnequal = service.bytes().max() > 0 && application.capacities.size() > 1;
     check(
-        application.loads <= 2 * (taken + Math.abs(added)),
+        application.loads
+            <= 2 * (Math.max(taken, mayGetTrial ? 1 : 0) + Math.abs(added))
+                + (areHostsUnequal ? 1 : 0),
         "a new host with %s ranks has cost %s loads",
         taken,
         application.loads);
