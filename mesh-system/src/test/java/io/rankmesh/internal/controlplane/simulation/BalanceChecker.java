@@ -65,7 +65,9 @@ final class BalanceChecker {
           from,
           to);
       check(
-          zoneGain < 0 || !evensOut(from, to) || mesh.checker.replicas.mayRestrainBalance(service.id(), shard),
+          zoneGain < 0
+              || !evensOut(from, to)
+              || mesh.checker.replicas.mayRestrainBalance(service.id(), shard),
           "not balanced: %s, but %s has %s",
           from.procs(),
           to,
@@ -90,10 +92,11 @@ final class BalanceChecker {
     boolean isUnfair =
         own.applyAsLong(from) > fairShare * capacity(from) + margin
             && own.applyAsLong(to) < fairShare * capacity(to) - margin;
-    return isUnfair || Stream.<ToLongFunction<SimulatedHost>>of(own, this::used)
-        .allMatch(load ->
-            (load.applyAsLong(to) + largest) * capacity(from)
-                <= (load.applyAsLong(from) - largest) * capacity(to));
+    return isUnfair
+        || Stream.<ToLongFunction<SimulatedHost>>of(own, this::used)
+            .allMatch(load ->
+                (load.applyAsLong(to) + largest) * capacity(from)
+                    <= (load.applyAsLong(from) - largest) * capacity(to));
   }
 
   private static long capacity(SimulatedHost host) {

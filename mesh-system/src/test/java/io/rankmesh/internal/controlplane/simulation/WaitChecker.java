@@ -113,7 +113,8 @@ final class WaitChecker {
             .filter(it -> state.hosts().versionOf(it).equals(state.hosts().versionOf(host)))
             .toList();
     return switch (reason) {
-      case TOO_LARGE -> mesh.application.service(world.id()).bytes().min() > capacity(host)
+      case TOO_LARGE ->
+          mesh.application.service(world.id()).bytes().min() > capacity(host)
               && peers.stream().noneMatch(it -> members.on(it, ServiceReport::hasSettledMembers));
       case FAILED_START -> peers.stream().anyMatch(it -> hasFailedStarts(world, it));
       case NODE_JOINED -> mesh.checker.services.haveNodesChangedLately();
