@@ -31,7 +31,7 @@ class MeshHistoriesTest {
       "SY-3, SY-8, SA-19, SA-27: no rank runs twice, no change is lost, and every wait ends")
   void staysSafeAndRecovers() {
     // Few histories fit into seconds. These include every kind of fault.
-    assertThat(run(LongStream.of(0, 9, 10, 18, 19, 25, 48, 49, 55), false))
+    assertThat(run(LongStream.of(0, 7, 9, 10, 18, 19, 25, 48, 49, 55), false))
         .contains("node crash", "host crash", "new address", "power cut", "partition")
         .contains("empty store", "replaced store returns", "wrong --nodes", "rival takeovers")
         .contains("restore", "old node survives", "lost for good", "replaced")
