@@ -67,6 +67,8 @@ class ApplicationThreadsTest {
       Map.of(
           "Slice.select|ValueMesh.(of|map|reduce)|StopReport.of|Reply.*fold|TestRank.cast|ServiceSpec.with(Replicas|MemoryPerRank)",
           "calls it before it returns, without a mesh",
+          "ServiceSpec.withAdmission",
+          "is internal, and gets only the mesh's own code",
           "Mesh.(onClose|connectThrough|Provider.connect)",
           "runs in the thread that starts or closes a mesh",
           "ActorType.of|ServiceSpec.of|Mesh.service|ActorRuntime.(runBlocking|reportProgress)",
