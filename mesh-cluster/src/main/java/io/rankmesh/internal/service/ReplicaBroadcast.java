@@ -118,7 +118,10 @@ public final class ReplicaBroadcast<R, T> implements Fanout, ReplySink<R, T> {
     IntStream.range(0, groups.count()).forEach(this::review);
   }
 
-  /** A replica that has become required since the start counts only if no earlier one is left. */
+  /**
+   * Returns whether this ask can do without a replica. That includes one that has become required
+   * since the ask was sent, as long as one that was required then still is.
+   */
   private boolean isDispensable(int position) {
     int group = groups.groupOf(position);
     return receivers.isDispensable(position)

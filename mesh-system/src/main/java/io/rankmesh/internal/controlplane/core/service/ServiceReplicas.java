@@ -47,10 +47,16 @@ public final class ServiceReplicas {
   /** The shards whose numbers have changed since the last {@link #review}. */
   private final BitSet resized = new BitSet();
 
-  /** The groups of new ranks that a sender may not know yet. They stay optional. */
+  /**
+   * Ranks that were added too recently for all senders to know them, by the round that added them.
+   * They stay optional.
+   */
   private final Set<RankSet> recent = new HashSet<>();
 
-  /** The optional ranks that an earlier control plane has stored, and may not have published. */
+  /**
+   * The ranks that were optional at the takeover. Senders may not know them, so they count as just
+   * added.
+   */
   private RankSet restored = RankSet.none();
 
   ServiceReplicas(MeshState mesh, WorldState world) {
@@ -190,7 +196,9 @@ public final class ServiceReplicas {
     }
   }
 
-  /** Handles the expiry of {@link Effect.Deadline.NewReplicas}. */
+  /**
+   * Lets new ranks become required, because their {@link Effect.Deadline.NewReplicas} has expired.
+   */
   public void onKnownToSenders(RankSet ranks) {
     recent.remove(ranks);
   }

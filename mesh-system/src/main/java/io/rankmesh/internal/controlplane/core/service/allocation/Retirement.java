@@ -77,7 +77,10 @@ final class Retirement implements Chains.Moves {
     }
   }
 
-  /** After a takeover, a host may report a member before its proc has rejoined. */
+  /**
+   * Returns whether its host reports that the member serves. After a takeover, that is known before
+   * the proc has rejoined.
+   */
   private static boolean mayServe(ServiceRank rank) {
     return rank.hasMember() && rank.host().report().serving().contains(rank.number());
   }
@@ -89,8 +92,9 @@ final class Retirement implements Chains.Moves {
         || rank.host().availability() == Availability.UNREACHABLE;
   }
 
-  // To even out the hosts, a shard may give up another replica than the one chosen first. For the
-  // tally, that equals a move from the host of the kept replica to that of the chosen one.
+  // A shard may even out the hosts by giving up its replica on host A instead of that on host B.
+  // The
+  // methods below present that to Chains as a move from A to B.
 
   @Override
   public List<ServiceRank> from(Host host) {
