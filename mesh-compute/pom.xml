@@ -15,7 +15,7 @@
 
   <properties>
     <mesh.module>io.rankmesh.compute</mesh.module>
-    <mesh.test.forks>1</mesh.test.forks>
+    <mesh.test.forks>2</mesh.test.forks>
   </properties>
 
   <dependencies>

@@ -13,6 +13,7 @@ import io.rankmesh.service.WaitReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -66,20 +67,22 @@ final class WaitChecker {
     List<HostNode> usable =
         members.hosts().filter(it -> state.hosts().isUsable(it, world)).toList();
     long bytes = placement.rankBytes(world.id(), rank);
-    boolean hasNoHost =
-        usable.stream().noneMatch(it -> placement.couldTake(state, world, it, rank));
+    BooleanSupplier hasNoHost =
+        () -> usable.stream().noneMatch(it -> placement.couldTake(state, world, it, rank));
     return switch (reason) {
       case NO_HOST -> usable.stream().noneMatch(it -> PlacementChecker.canRun(world, it, rank));
-      case TOO_LARGE -> hasNoHost && members.hosts().anyMatch(it -> bytes > capacity(it));
-      case NO_ROOM -> hasNoHost && bytes > 0;
+      case TOO_LARGE ->
+          hasNoHost.getAsBoolean() && members.hosts().anyMatch(it -> bytes > capacity(it));
+      case NO_ROOM -> hasNoHost.getAsBoolean() && bytes > 0;
       case FREEING_ROOM -> usable.stream().anyMatch(this::isFreeingRoom);
       case REPLICA_ON_HOST ->
-          hasNoHost
+          hasNoHost.getAsBoolean()
               && (members.hosts().anyMatch(it -> PlacementChecker.hasOtherReplica(world, it, rank))
                   || hasReplicaThatAwaitsRoom(world, rank));
       case FAILED_START -> members.hosts().anyMatch(it -> hasFailedStarts(world, it));
       case CALL_STUCK ->
-          hasNoHost && members.hosts().anyMatch(it -> PlacementChecker.isBlocked(world, it, rank));
+          hasNoHost.getAsBoolean()
+              && members.hosts().anyMatch(it -> PlacementChecker.isBlocked(world, it, rank));
       case UPDATE_IN_PROGRESS ->
           state.hosts().haveMixedVersions()
               && (mesh.checker.services.haveNodesChangedLately()
