@@ -127,7 +127,7 @@ public final class Ask<R> {
           mesh + " has " + mesh.size() + " members: choose one with at(rank) or forKey(key)");
     }
 
-    return values(values -> values.get(0));
+    return ask(ReplySink.one());
   }
 
   /** Sends the request for an element of a stream. Its result fails unless every member replies. */

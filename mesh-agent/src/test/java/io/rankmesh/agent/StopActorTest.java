@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import io.rankmesh.internal.link.Delivery;
+import io.rankmesh.internal.messaging.Delivery;
+import io.rankmesh.internal.messaging.Token;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActorResult.Aborted;
@@ -268,16 +269,12 @@ class StopActorTest {
     worker
         .unsafeUpcast()
         .tell(
-            new Delivery() {
+            new Token() {
               @Override
-              public boolean begin() {
+              public Optional<Delivery> pull(Puller actor) {
+                actor.onMissed(); // as after the echo of its link has expired
                 skipped.countDown();
-                return false; // as after the echo of its link has expired
-              }
-
-              @Override
-              public Object message() {
-                throw new AssertionError("it has not begun");
+                return Optional.empty();
               }
             });
     var caller = proc.stopActor(TestProc.actor("paused"), Duration.ofSeconds(5));

@@ -43,8 +43,8 @@ public interface Undeliverable {
   Class<?> messageType();
 
   /**
-   * Returns the size of the serialized message. Empty for a message by name to a receiver on the
-   * sender's node, which is not serialized.
+   * Returns the size of the serialized message. It is an estimate for a cast that has stayed on the
+   * sender's node, and empty for such a message by name.
    */
   OptionalLong sizeBytes();
 }

@@ -9,9 +9,11 @@ import akka.dispatch.ProducesMessageQueue;
 import akka.dispatch.SingleConsumerOnlyUnboundedMailbox;
 import akka.dispatch.UnboundedMailbox;
 import com.typesafe.config.Config;
-import io.rankmesh.internal.link.Delivery;
+import io.rankmesh.internal.messaging.Delivery;
+import io.rankmesh.internal.messaging.Token;
 import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.testkit.TestMesh.InjectedFailure;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
@@ -66,7 +68,7 @@ final class FaultyMailbox implements MailboxType, ProducesMessageQueue<MessageQu
    * A substitute for a message that makes the receiver throw {@link InjectedFailure}. The original
    * message first counts as delivered, as it would if the behaviour had thrown.
    */
-  private static final class Failure extends Delivery {
+  private static final class Failure extends Token {
     private final Object replaced;
     private final RankFaults faults;
 
@@ -76,17 +78,14 @@ final class FaultyMailbox implements MailboxType, ProducesMessageQueue<MessageQu
     }
 
     @Override
-    public boolean begin() {
-      if (replaced instanceof Delivery delivery && !delivery.begin()) {
-        faults.failNext(); // the message was returned, so the actor would never have seen it
-        return false;
+    public Optional<Delivery> pull(Puller actor) {
+      if (replaced instanceof Token token && token.pull(actor).isEmpty()) {
+        faults.failNext(); // the actor would never have seen that message
+        return Optional.empty();
       }
-      return true;
-    }
-
-    @Override
-    public Object message() {
-      throw new InjectedFailure();
+      return Optional.of(() -> {
+        throw new InjectedFailure();
+      });
     }
   }
 }

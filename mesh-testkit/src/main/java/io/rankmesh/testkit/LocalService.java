@@ -10,6 +10,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.testkit.ExplicitlyTriggeredScheduler;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Mesh;
 import io.rankmesh.admin.ProcHealth;
@@ -101,6 +102,9 @@ final class LocalService<M> {
     UnsupportedSettings.check(kit.system().settings().config());
     this.system = kit.system();
     Router.get(system).copyLocalMessages();
+    if (system.classicSystem().scheduler() instanceof ExplicitlyTriggeredScheduler manual) {
+      Router.get(system).useClock(() -> TimeUnit.MILLISECONDS.toNanos(manual.currentTimeMs()));
+    }
     this.specOfRank = specOfRank;
     this.spec = specOfRank.apply(0);
     this.shards = ShardMap.of(spec);

@@ -53,7 +53,7 @@ record ActorRefPort(ActorRefResolver resolver, PayloadCodec codec) implements In
   }
 
   @Override
-  public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox) {
+  public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox, long number) {
     if (envelope.body().message() instanceof Addressed addressed
         && inbox.begin(System.nanoTime())) {
       addressed.recipient().tell(addressed.message());

@@ -1,10 +1,8 @@
 package io.rankmesh.internal.messaging;
 
-import static java.util.Objects.requireNonNull;
-
 import io.rankmesh.internal.diagnostics.AskProgress;
-import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
 import io.rankmesh.topology.ActorId;
@@ -12,47 +10,45 @@ import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.SequencedMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records when the actors of a node replied to the latest asks, for the analysis of hangs and
- * stragglers. Thread-safe. Times are values of {@link AwakeClock#nanos}.
+ * stragglers. Thread-safe.
  */
 final class AskLog {
   private static final int KEPT = 64;
+  private static final long NO_REPLY = -1;
 
-  private final Map<String, Ask> latest = new ConcurrentHashMap<>();
-  private final Queue<String> oldestFirst = new ConcurrentLinkedQueue<>();
+  private final SequencedMap<String, Ask> latest = new LinkedHashMap<>();
 
-  /** Records that a request has arrived, and returns its ask. */
-  Ask onRequest(MessageEnvelope request, Class<?> type, long now) {
-    ReplyAddress replyTo = request.headers().replyTo().orElseThrow();
-    Ask ask = latest.get(replyTo.ask());
+  /** Records that a request has arrived. */
+  synchronized Entry onRequest(MessageEnvelope request, long now) {
+    String id = request.headers().replyTo().orElseThrow().ask();
+    Ask ask = latest.get(id);
     if (ask == null) {
-      ask = new Ask(replyTo, request.destination().owner(), type, request.sender(), now);
-      // Skip asks to agents: supervision sends them periodically, so they would displace those of
-      // users.
-      if (!ask.isToAgents() && latest.putIfAbsent(replyTo.ask(), ask) == null) {
-        oldestFirst.add(replyTo.ask());
-        if (latest.size() > KEPT) {
-          Optional.ofNullable(oldestFirst.poll()).ifPresent(latest::remove);
-        }
+      ask = new Ask(request, now);
+      // Supervision asks the agents periodically, which would displace the asks of users.
+      if (!ask.isToAgents() && latest.put(id, ask) == null && latest.size() > KEPT) {
+        latest.pollFirstEntry();
       }
     }
-    ask.replyTimes.putIfAbsent(request.destination().owner().owner().rank().value(), Ask.NO_REPLY);
-    return ask;
+    Entry entry = new Entry(ask, request.destination().owner().owner().rank().value(), ask.last);
+    ask.last = entry;
+    return entry;
   }
 
   /** Returns the progress of the latest asks to a world, and of older ones that are open. */
-  List<AskProgress> progress(WorldId world, Stream<Ask> open) {
-    long now = AwakeClock.nanos();
-    return Stream.concat(latest.values().stream(), open)
+  synchronized List<AskProgress> progress(WorldId world, List<Entry> open, long now) {
+    return Stream.concat(latest.values().stream(), open.stream().map(entry -> entry.ask))
         .filter(ask -> ask.first.world().equals(world) && !ask.isToAgents())
         .distinct()
         .sorted(Comparator.comparingLong(ask -> ask.arrivedAt - now))
@@ -60,62 +56,81 @@ final class AskLog {
         .toList();
   }
 
+  /** The request of an ask to one rank. */
+  static final class Entry {
+    private final Ask ask;
+    private final int rank;
+    private final @Nullable Entry previous;
+    private volatile long duration = NO_REPLY;
+
+    private Entry(Ask ask, int rank, @Nullable Entry previous) {
+      this.ask = ask;
+      this.rank = rank;
+      this.previous = previous;
+    }
+
+    void onRead(Class<?> type) {
+      ask.type = type.getName();
+    }
+
+    void onReply(long now) {
+      duration = Math.max(0, now - ask.arrivedAt);
+    }
+  }
+
   /** The part of an ask that has reached this node. */
-  static final class Ask {
-    private static final Long NO_REPLY = -1L;
+  private static final class Ask {
+    final ReplyAddress replyTo;
+    final ActorId first;
+    final ActorId caller;
+    final long arrivedAt;
+    String type; // until a member has read the request, what its serializer calls the class
+    @Nullable Entry last;
 
-    private final ReplyAddress replyTo;
-    private final ActorId first;
-    private final String type;
-    private final ActorId caller;
-    private final long arrivedAt;
-    private final Map<Integer, Long> replyTimes = new ConcurrentHashMap<>(); // by rank
-
-    private Ask(ReplyAddress replyTo, ActorId first, Class<?> type, ActorId caller, long now) {
-      this.replyTo = replyTo;
-      this.first = first;
-      this.type = type.getSimpleName();
-      this.caller = caller;
+    Ask(MessageEnvelope request, long now) {
+      MessageBody body = request.body();
+      this.replyTo = request.headers().replyTo().orElseThrow();
+      this.first = request.destination().owner();
+      this.caller = request.sender();
       this.arrivedAt = now;
+      this.type =
+          body.type() == Object.class
+              ? body.payload().orElseThrow().manifest()
+              : body.type().getName();
     }
 
-    void onReply(int rank, long now) {
-      replyTimes.put(rank, Math.max(0, now - arrivedAt));
-    }
-
-    private boolean isToAgents() {
+    boolean isToAgents() {
       return first.name().equals(ProcMessage.AGENT_NAME);
     }
 
-    private AskProgress progress(long now) {
-      Map<Integer, Long> times = Map.copyOf(replyTimes);
-      List<Integer> fastestFirst =
-          times.keySet().stream()
-              .filter(rank -> requireNonNull(times.get(rank)) >= 0)
-              .sorted(Comparator.comparing(times::get))
+    AskProgress progress(long now) {
+      SortedMap<Integer, Long> times = new TreeMap<>(); // a request may have been sent again
+      for (Entry entry = last; entry != null; entry = entry.previous) {
+        times.merge(entry.rank, entry.duration, Math::max);
+      }
+      List<Map.Entry<Integer, Long>> fastestFirst =
+          times.entrySet().stream()
+              .filter(time -> time.getValue() != NO_REPLY)
+              .sorted(Map.Entry.comparingByValue())
               .toList();
       RankSet missing =
           RankSet.of(
-              times.keySet().stream()
-                  .filter(rank -> requireNonNull(times.get(rank)) < 0)
-                  .mapToInt(rank -> rank)
-                  .sorted());
-      int slowest = missing.isEmpty() && !times.isEmpty() ? fastestFirst.get(times.size() - 1) : -1;
+              times.entrySet().stream()
+                  .filter(time -> time.getValue() == NO_REPLY)
+                  .mapToInt(Map.Entry::getKey));
+      int slowest = missing.isEmpty() ? fastestFirst.getLast().getKey() : -1;
       int median = (times.size() - 1) / 2;
       return new AskProgress(
           replyTo.ask(),
           first.name(),
-          type,
+          type.replaceFirst(".*[.$]\\d*", ""),
           times.size(),
           missing,
           !missing.isEmpty() && now - arrivedAt < replyTo.timeout().toNanos(),
           Duration.ofNanos(now - arrivedAt),
           slowest,
           Duration.ofNanos(times.getOrDefault(slowest, 0L)),
-          Duration.ofNanos(
-              median < fastestFirst.size()
-                  ? requireNonNull(times.get(fastestFirst.get(median)))
-                  : 0),
+          Duration.ofNanos(median < fastestFirst.size() ? fastestFirst.get(median).getValue() : 0),
           Optional.of(caller).filter(actor -> !actor.equals(Router.CLIENT)));
     }
   }

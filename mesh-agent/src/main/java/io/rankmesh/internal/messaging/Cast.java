@@ -9,6 +9,7 @@ import io.rankmesh.internal.link.UndeliveredLog;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.SendMemory;
 import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.Directory.Location;
 import io.rankmesh.internal.protocol.ReturnedMessage;
 import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.protocol.routing.MessageBody;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -32,9 +34,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serialized messages for many receivers, ready to be sent as one envelope for each. Receivers on
- * this node get the message object itself, unless it has had to wait, or the node {@linkplain
- * Router#copiesLocalMessages copies local messages}.
+ * Messages for many receivers, ready to be sent as one envelope for each. Receivers on this node
+ * get the message object itself, unless it has had to wait, or the node {@linkplain
+ * Router#copiesLocalMessages copies local messages}. All others get a snapshot from the time of the
+ * call.
  */
 public final class Cast {
   private static final Outbox.Bodies SAME_ON_ALL_NODES = (position, node) -> Optional.empty();
@@ -51,7 +54,7 @@ public final class Cast {
   private Outbox.Bodies onOtherNode = SAME_ON_ALL_NODES;
 
   /** The two bodies of a message: one for receivers on this node, and one for all others. */
-  private record Message(MessageBody here, MessageBody elsewhere) {}
+  private record Message(MessageBody here, MessageBody snapshot) {}
 
   private Cast(Router router, Receivers receivers) {
     this.router = router;
@@ -65,7 +68,7 @@ public final class Cast {
    */
   public static Cast ofAll(Router router, Receivers receivers, Object message) {
     Cast cast = new Cast(router, receivers);
-    cast.add(message, router.codec.encode(message));
+    cast.add(message, cast.areAllHere());
     return cast;
   }
 
@@ -78,12 +81,9 @@ public final class Cast {
    */
   public static Cast ofEach(Router router, Receivers receivers, IntFunction<?> messageOf) {
     Cast cast = new Cast(router, receivers);
-    Payload last = null;
+    boolean areAllHere = cast.areAllHere();
     for (int position = 0; position < receivers.size(); position++) {
-      Object message = messageOf.apply(position);
-      Payload own = router.codec.encode(message);
-      last = last == null ? own : own.sharingAttachmentsWith(last);
-      cast.add(message, last);
+      cast.add(messageOf.apply(position), areAllHere);
     }
     return cast;
   }
@@ -115,8 +115,7 @@ public final class Cast {
   }
 
   /**
-   * Returns a copy that has only the serialized messages, and can be {@linkplain #withdraw
-   * withdrawn}.
+   * Returns a copy that has only the snapshots, and can be {@linkplain #withdraw withdrawn}.
    *
    * @param others replicas of the same shards. If they differ from this cast's, each gets the
    *     message of the first receiver of its shard.
@@ -130,7 +129,7 @@ public final class Cast {
                 .map(others.groups().orElseThrow()::groupOf)
                 .map(receivers.groups().orElseThrow()::start);
     sources
-        .mapToObj(position -> messages.get(position).elsewhere())
+        .mapToObj(position -> messages.get(position).snapshot())
         .forEach(body -> copy.messages.add(new Message(body, body)));
     copy.payloadBytes = payloadBytes;
     copy.onOtherNode = onOtherNode;
@@ -143,14 +142,37 @@ public final class Cast {
     requireNonNull(sent).forEach(Receipt::withdraw);
   }
 
-  private void add(Object message, Payload payload) {
-    payloadBytes += payload.size();
-    MessageBody copy = router.body(message.getClass(), payload);
-    MessageBody here =
+  private boolean areAllHere() {
+    for (Location location : receivers.locate().locations()) {
+      if (!(location instanceof Location.Running proc && proc.node().equals(router.links.self()))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Adds a message and a snapshot of it, which is serialized unless it is small and stays on this
+   * node. The first small message of a class is always deserialized, so that a single node notices
+   * a class that another could not read.
+   */
+  private void add(Object message, boolean staysHere) {
+    int small = router.links.settings().frameBytes();
+    Optional<MessageBody> copy =
+        staysHere ? router.copy(message, OptionalLong.of(small)) : Optional.empty();
+    MessageBody snapshot = copy.isPresent() ? copy.get() : serialize(message);
+    boolean isCopied =
         router.copiesLocalMessages()
-            ? copy
-            : MessageBody.serialized(message.getClass(), payload, same -> message);
-    messages.add(new Message(here, copy));
+            || (snapshot.size() <= small && !router.codec.hasDecoded(message.getClass()));
+    payloadBytes += snapshot.size();
+    messages.add(new Message(isCopied ? snapshot : snapshot.withOriginal(message), snapshot));
+  }
+
+  private MessageBody serialize(Object message) {
+    Payload own = router.codec.encode(message);
+    Optional<Payload> last =
+        messages.isEmpty() ? Optional.empty() : messages.getLast().snapshot().payload();
+    return router.body(message.getClass(), last.map(own::sharingAttachmentsWith).orElse(own));
   }
 
   /** Returns the class of the first receiver's message. */
@@ -265,13 +287,12 @@ public final class Cast {
           envelopes.isEmpty() || messages.size() > 1
               ? new Outgoing(
                   new MessageEnvelope(
-                      sender, target.port(), messageFor(position).elsewhere(), headers),
+                      sender, target.port(), messageFor(position).snapshot(), headers),
                   target,
                   listener)
               : envelopes.get(0).copyFor(target));
     }
-    // A message that has to wait keeps only its serialized form, because the memory limits count
-    // only serialized bytes.
+    // A message that has to wait keeps only its snapshot, which is what the memory limits count.
     List<Receipt> receipts =
         router
             .outbox()

@@ -1,176 +1,211 @@
 package io.rankmesh.internal.messaging;
 
-import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
-import io.rankmesh.actor.CastPoint;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.CannotDeserialize;
-import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.protocol.AskFailure;
 import io.rankmesh.internal.telemetry.Trace;
-import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.internal.wire.PayloadCodec;
+import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.topology.Labels;
+import io.rankmesh.service.ServiceSpec;
+import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A port that puts its messages into the mailbox of an actor. Thread-safe.
- *
- * <p>A link keeps the envelopes from other nodes until their handling begins. The port keeps the
- * envelopes from this node, and returns them to their senders when it closes.
+ * The only queue of an actor's casts, asks and messages by name, from any node. Its mailbox gets a
+ * {@link Token} for each, with which it pulls the oldest one. A message is deserialized only then,
+ * so a slow one delays no other actor. Thread-safe.
  */
 public final class MailboxPort implements InboundPort {
+  private static final Token.Puller UNGUARDED =
+      new Token.Puller() {
+        @Override
+        public Object read(MessageBody body) {
+          return body.message();
+        }
+
+        @Override
+        public void onMissed() {}
+      };
+
   private final Router router;
-  private final Queue<FromHere> waiting = new ConcurrentLinkedQueue<>();
+  private final LinkedProc proc;
   private final PortId id;
   private final Class<?> messages;
-  private final Kind kind;
-  private final LinkedProc proc;
-  private final OpenRequests.OfPort requests;
+  private final boolean isGuarded;
+  private final OpenRequests requests;
+  private final Queue<Arrival> queue = new ConcurrentLinkedQueue<>();
+  private final Token token = new Next();
   private volatile ActorRef<Object> receiver;
   private volatile boolean isClosed;
   private volatile Optional<String> closingFailure = Optional.empty(); // set before isClosed
 
-  /** A copy of the receiver's mailbox, if the port is inheritable. Akka discards the original. */
-  private final Queue<Arrival> unread = new ConcurrentLinkedQueue<>();
-
-  /** How a port treats its receiver. */
-  public enum Kind {
-    /** The handling of a message counts as begun when the port puts it into the mailbox. */
-    PLAIN,
-    /** The receiver's {@code ActorGuard} checks whether the handling of a message may begin. */
-    GUARDED,
-    /** Like {@link #GUARDED}, and another actor can {@linkplain #passTo take over} the mailbox. */
-    INHERITABLE
-  }
-
-  /**
-   * @param maxOngoingAsks how many asks a guarded receiver may have begun and not answered
-   * @param work counts those asks, if the receiver has a prepared value
-   */
-  public MailboxPort(
+  private MailboxPort(
       Router router,
       LinkedProc proc,
       PortId id,
       Class<?> messages,
       ActorRef<?> receiver,
-      Kind kind,
-      OptionalInt maxOngoingAsks,
-      Optional<OngoingWork> work) {
+      boolean isGuarded,
+      OpenRequests requests) {
     this.router = router;
     this.proc = proc;
     this.id = id;
     this.messages = messages;
     this.receiver = receiver.unsafeUpcast();
-    this.kind = kind;
-    this.requests =
-        router.requests()
-        .new OfPort(
-            proc, id.owner(), maxOngoingAsks, work, /* mayHang= */ kind == Kind.INHERITABLE);
+    this.isGuarded = isGuarded;
+    this.requests = requests;
   }
 
+  /** Returns a port for any ActorRef. It has no queue, so a message is delivered on arrival. */
+  public static MailboxPort plain(
+      Router router, LinkedProc proc, PortId id, Class<?> messages, ActorRef<?> receiver) {
+    var requests = new OpenRequests(router, proc, id.owner(), Optional.empty(), Optional.empty());
+    return new MailboxPort(router, proc, id, messages, receiver, /* isGuarded= */ false, requests);
+  }
+
+  /**
+   * Returns the inbox of an actor whose {@code ActorGuard} pulls the messages.
+   *
+   * @param service present if the actor is its member
+   * @param work counts the asks that the actor has begun, if it has a prepared value
+   */
+  public static MailboxPort guarded(
+      Router router,
+      LinkedProc proc,
+      ActorId actor,
+      Class<?> messages,
+      ActorRef<?> receiver,
+      Optional<ServiceSpec<?>> service,
+      Optional<OngoingWork> work) {
+    var requests = new OpenRequests(router, proc, actor, service, work);
+    return new MailboxPort(
+        router, proc, actor.inbox(), messages, receiver, /* isGuarded= */ true, requests);
+  }
+
+  public OpenRequests requests() {
+    return requests;
+  }
+
+  /** A large message is read ahead, so that the link can reuse the memory of its fragments. */
   @Override
   public MessageBody read(Payload payload) {
-    return MessageBody.of(router.codec.consume(payload, Object.class));
+    return isGuarded && payload.size() <= router.links.settings().frameBytes()
+        ? MessageBody.serialized(Object.class, payload, new ReadOnce(router.codec))
+        : MessageBody.of(router.codec.consume(payload, Object.class));
   }
 
   @Override
-  public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox) {
-    return offer(new FromLink(envelope, inbox));
+  public boolean mayBlockInRead() {
+    return !isGuarded && messages != ProcMessage.class;
+  }
+
+  @Override
+  public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox, long number) {
+    return offer(new Arrival.FromLink(envelope, inbox, number));
   }
 
   /** Accepts an envelope from this node, or returns it to its sender. */
   void receive(Outgoing message) {
-    FromHere arrival = new FromHere(message);
-    waiting.add(arrival);
-    Optional<FailureCause> refusal = offer(arrival);
-    if (refusal.isPresent() && arrival.claim()) {
-      message.returned(refusal.get());
-    }
+    offer(new Arrival.FromHere(message)).ifPresent(message::returned);
   }
 
   private Optional<FailureCause> offer(Arrival arrival) {
-    try {
-      Optional<FailureCause> closed = whyClosed();
-      return closed.isPresent() ? closed : accept(arrival);
-    } catch (IllegalArgumentException e) {
-      return Optional.of(new CannotDeserialize(String.valueOf(e.getMessage())));
+    Optional<FailureCause> closed = whyClosed();
+    if (closed.isPresent()) {
+      return closed;
     }
+    if (arrival.envelope.headers().replyTo().isPresent()) {
+      arrival.request = requests.open(arrival.envelope);
+    }
+    Optional<FailureCause> refusal = isGuarded ? enqueue(arrival) : forward(arrival);
+    if (isClosed) { // a concurrent close() may have missed it
+      close(closingFailure);
+    }
+    return refusal;
   }
 
-  private Optional<FailureCause> accept(Arrival arrival) {
-    Class<?> type = arrival.content().getClass();
-    if (!messages.isAssignableFrom(type)) {
-      return Optional.of(
-          new CannotDeserialize("expected a " + messages.getName() + ", got a " + type.getName()));
-    }
-    if (arrival.envelope().headers().replyTo().isPresent()) {
-      arrival.request = requests.open(arrival);
-    }
-    if (kind == Kind.INHERITABLE) {
-      keepAndTell(arrival);
-    } else if (kind == Kind.GUARDED) {
-      receiver.tell(arrival);
-    } else if (arrival.begin()) {
-      Trace.Scope trace = arrival.trace().enter(); // a Java agent passes it on to the receiver
-      try (trace) {
-        receiver.tell(arrival.message());
-      }
-    }
-    if (isClosed && arrival.request != null) { // a concurrent close() may have missed this request
-      requests.failAll(cause(closingFailure));
-    }
+  /** The lock gives the tokens of concurrent senders the order of their messages. */
+  private synchronized Optional<FailureCause> enqueue(Arrival arrival) {
+    queue.add(arrival);
+    receiver.tell(token);
     return Optional.empty();
   }
 
-  private synchronized void keepAndTell(Arrival arrival) {
-    arrival.keepIn(unread);
-    receiver.tell(arrival);
+  private Optional<FailureCause> forward(Arrival arrival) {
+    try {
+      begin(arrival, read(arrival, UNGUARDED))
+          .ifPresent(delivery -> {
+            Trace.Scope trace = delivery.trace().enter(); // a Java agent passes it on
+            try (trace) {
+              receiver.tell(delivery.message());
+            }
+          });
+      return Optional.empty();
+    } catch (IllegalArgumentException e) {
+      return Optional.of(unreadable(arrival, e));
+    }
   }
 
-  /** Replaces a terminated receiver. Its successor gets the rest of its mailbox, in order. */
+  /** Returns the message of an envelope, or throws why the receiver can't take it. */
+  private Object read(Arrival arrival, Token.Puller actor) {
+    MessageBody body = arrival.envelope.body();
+    Object content = body.needsReading() ? actor.read(body) : body.message();
+    if (!messages.isInstance(content)) {
+      throw new IllegalArgumentException(
+          "expected a " + messages.getName() + ", got a " + content.getClass().getName());
+    }
+    if (arrival.request != null) {
+      arrival.request.onRead(content);
+    }
+    return content;
+  }
+
+  private static FailureCause unreadable(Arrival arrival, IllegalArgumentException error) {
+    if (arrival.request != null) {
+      arrival.request.onUndelivered();
+    }
+    return new CannotDeserialize(String.valueOf(error.getMessage()));
+  }
+
+  private static Optional<Delivery> begin(Arrival arrival, Object content) {
+    Request request = arrival.request;
+    if (!arrival.claim()) {
+      if (request != null) {
+        request.onUndelivered();
+      }
+      return Optional.empty();
+    }
+    if (request != null) {
+      request.onDelivered(Trace.of(arrival.envelope.headers().labels()));
+    }
+    arrival.confirm();
+    return Optional.of(new PulledMessage(arrival.envelope, content, request));
+  }
+
+  /** Replaces a terminated receiver. Its successor gets the messages that are left, in order. */
   public synchronized void passTo(ActorRef<?> successor) {
     receiver = successor.unsafeUpcast();
-    unread.forEach(receiver::tell);
+    for (int left = queue.size(); left > 0; left--) {
+      receiver.tell(token);
+    }
   }
 
   /** Fails the requests that a terminated receiver had begun to handle. The port stays open. */
   public void failBegunRequests(Optional<String> failure) {
     requests.failBegun(cause(failure));
-  }
-
-  /** Keeps the requests that a failed receiver had begun open, even if the port closes. */
-  public OrphanedRequests orphanBegunRequests() {
-    return requests.orphanBegun();
-  }
-
-  /** Returns whether any request to this port has been answered. */
-  public boolean hasReplied() {
-    return requests.hasReplied();
-  }
-
-  /** Returns for how long the receiver has let its asks time out, and answered none, if so. */
-  public Optional<UnansweredAsks.Silence> silence() {
-    return requests.silence();
-  }
-
-  /**
-   * Returns true if the actor has begun to handle a request and has not replied. Long-running and
-   * timed-out requests do not count.
-   */
-  public boolean owesReply() {
-    return requests.isAnyAwaited();
   }
 
   /**
@@ -182,10 +217,9 @@ public final class MailboxPort implements InboundPort {
   public void close(Optional<String> failure) {
     closingFailure = failure;
     isClosed = true;
-    for (FromHere left = waiting.poll(); left != null; left = waiting.poll()) {
-      left.outgoing.returned(whyClosed().orElseThrow());
+    for (Arrival left = queue.poll(); left != null; left = queue.poll()) {
+      left.drop(proc.missing(id));
     }
-    unread.clear();
     requests.failAll(cause(failure));
   }
 
@@ -205,162 +239,58 @@ public final class MailboxPort implements InboundPort {
     return isClosed ? Optional.of(proc.missing(id)) : proc.refusal(id);
   }
 
-  /** An envelope that has reached its port, and waits for its handler. */
-  abstract static class Arrival extends Delivery implements DeadLetterSuppression {
-    private final MessageEnvelope envelope;
-    private @Nullable Object content;
-    private @Nullable Queue<Arrival> keptIn;
-    OpenRequests.@Nullable Request request; // null unless the envelope has a reply address
-
-    private Arrival(MessageEnvelope envelope) {
-      this.envelope = envelope;
+  /** Whoever removes an envelope from the queue decides its outcome: this token, or a close. */
+  private final class Next extends Token {
+    @Override
+    public boolean mustWait(Runnable wake) {
+      Arrival next = queue.peek();
+      return next != null && next.request != null && requests.isFull(wake);
     }
 
-    final MessageEnvelope envelope() {
-      return envelope;
-    }
-
-    /**
-     * Returns the message as it was sent. Deserializes it first if it is still serialized, as after
-     * waiting for an address.
-     */
-    final Object content() {
-      if (content == null) {
-        content = envelope.body().message();
+    @Override
+    public Optional<Delivery> pull(Puller actor) {
+      Arrival next = queue.peek();
+      if (next == null || isClosed) {
+        actor.onMissed();
+        return Optional.empty();
       }
-      return content;
-    }
-
-    /** Returns true if the message may be handled now. Call {@link #confirm} afterwards. */
-    abstract boolean claim();
-
-    /** Reports the outcome to a sender on this node. */
-    void confirm() {}
-
-    /**
-     * Returns the current time on the sender's {@link AwakeClock}, or a later one: a pause of the
-     * sender's JVM counts until the sender has resumed.
-     */
-    abstract long senderNanos();
-
-    /** Adds this envelope to a queue, which it leaves when its actor takes it from the mailbox. */
-    final void keepIn(Queue<Arrival> queue) {
-      keptIn = queue;
-      queue.add(this);
-    }
-
-    @Override
-    public final boolean mustWait(Runnable wake) {
-      return request != null && request.mustWait(wake);
-    }
-
-    @Override
-    public final boolean admit() {
-      return request == null || request.admit(senderNanos());
-    }
-
-    @Override
-    public final void onThrown() {
-      if (request != null) {
-        request.onThrown();
-      }
-    }
-
-    @Override
-    public final int fingerprint() {
+      Object content;
       try {
-        return content().hashCode();
-      } catch (RuntimeException | StackOverflowError e) { // from the application's class
-        return 0;
+        content = read(next, actor);
+      } catch (IllegalArgumentException e) {
+        if (queue.remove(next)) {
+          next.reject(unreadable(next, e));
+        }
+        return Optional.empty();
       }
-    }
-
-    @Override
-    public final boolean begin() {
-      if (keptIn != null) {
-        keptIn.remove(this);
+      Optional<Delivery> delivery = queue.remove(next) ? begin(next, content) : Optional.empty();
+      if (delivery.isEmpty()) {
+        actor.onMissed();
       }
-      boolean begins = claim();
-      if (request != null) {
-        request.onDequeued(begins, super.trace());
-      }
-      if (begins) {
-        confirm();
-      }
-      return begins;
+      return delivery.filter(_ -> next.request == null || next.request.admit(next));
     }
 
     @Override
-    public final Object message() {
-      return request == null ? content() : request.withReplyReference(content());
-    }
-
-    @Override
-    public final Trace trace() {
-      return request == null ? super.trace() : request.trace();
-    }
-
-    @Override
-    public final Labels headers() {
-      return envelope.headers().labels();
-    }
-
-    @Override
-    public final Optional<CastPoint> cast() {
-      int rank = envelope.destination().owner().owner().rank().value();
-      // The slice of a cast to a service has shards.
-      return envelope
-          .headers()
-          .cast()
-          .map(slice -> new CastPoint(slice, slice.rankOf(rank % slice.base().size())));
-    }
-
-    @Override
-    public final String toString() {
-      return "delivery of " + envelope.body();
+    public String toString() {
+      return "a message to " + id;
     }
   }
 
-  private static final class FromLink extends Arrival {
-    private final Inbox inbox;
+  /** Deserializes the payload of a cast for the first member that pulls it, and for the others. */
+  private static final class ReadOnce implements Function<Payload, Object> {
+    private final PayloadCodec codec;
+    private @Nullable Object message;
 
-    FromLink(MessageEnvelope envelope, Inbox inbox) {
-      super(envelope);
-      this.inbox = inbox;
+    ReadOnce(PayloadCodec codec) {
+      this.codec = codec;
     }
 
     @Override
-    boolean claim() {
-      return inbox.begin(System.nanoTime());
-    }
-
-    @Override
-    long senderNanos() {
-      return inbox.senderTime(System.nanoTime());
-    }
-  }
-
-  private final class FromHere extends Arrival {
-    private final Outgoing outgoing;
-
-    FromHere(Outgoing outgoing) {
-      super(outgoing.envelope());
-      this.outgoing = outgoing;
-    }
-
-    @Override
-    boolean claim() {
-      return waiting.remove(this); // fast, because the envelope is usually near the head
-    }
-
-    @Override
-    void confirm() {
-      outgoing.begun();
-    }
-
-    @Override
-    long senderNanos() {
-      return AwakeClock.nanos();
+    public synchronized Object apply(Payload payload) {
+      if (message == null) {
+        message = codec.consume(payload, Object.class);
+      }
+      return message;
     }
   }
 }

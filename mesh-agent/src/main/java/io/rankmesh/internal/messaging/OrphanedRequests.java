@@ -13,13 +13,13 @@ public final class OrphanedRequests {
       new FailureCause.ActorTerminated(
           "has failed before it replied, possibly because of another message; its node has logged the exception");
 
-  private final List<OpenRequests.Request> requests;
+  private final List<Request> requests;
   private final Duration longestDuration;
 
   /**
    * @param longestDuration the longest time that the member has lately taken for a request
    */
-  OrphanedRequests(List<OpenRequests.Request> requests, Duration longestDuration) {
+  OrphanedRequests(List<Request> requests, Duration longestDuration) {
     this.requests = requests;
     this.longestDuration = longestDuration;
   }
@@ -34,11 +34,11 @@ public final class OrphanedRequests {
    * no reply, and would hold up its successor.
    */
   public void freePlaces() {
-    requests.forEach(OpenRequests.Request::freePlace);
+    requests.forEach(Request::freePlace);
   }
 
   public boolean isAnyOpen() {
-    return requests.stream().anyMatch(OpenRequests.Request::isOpen);
+    return requests.stream().anyMatch(Request::isOpen);
   }
 
   /**

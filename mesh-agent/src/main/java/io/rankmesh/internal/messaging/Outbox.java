@@ -211,18 +211,6 @@ public final class Outbox {
     return CompletableFuture.supplyAsync(Done::getInstance, returns);
   }
 
-  /**
-   * Returns whether a small message to a member on this node must be delivered as a deserialized
-   * copy, because this node has never deserialized its class. A test on a single node then notices
-   * a class that can't be deserialized.
-   */
-  private boolean needsCopy(Outgoing message, Location location) {
-    return location instanceof Running proc
-        && proc.node().equals(router.links.self())
-        && message.size() <= router.links.settings().frameBytes()
-        && !router.codec.hasDecoded(message.envelope().body().type());
-  }
-
   private void scheduleTick() {
     if (!busy.isEmpty() && !isClosed && isTickScheduled.compareAndSet(false, true)) {
       Background.after(TICK).execute(this::tick);
@@ -266,8 +254,7 @@ public final class Outbox {
         scheduleTick();
       }
       queue.setLocation(location, message.postedAt);
-      if (queue.add(
-          message, /* maySend= */ !isCatchingUp && !needsCopy(message.message(), location))) {
+      if (queue.add(message, /* maySend= */ !isCatchingUp)) {
         return Optional.of(message.attempt());
       }
       if (isClosed) {
@@ -414,6 +401,10 @@ public final class Outbox {
     void add(Outgoing message, int position, Running to, Bodies bodies) {
       try {
         Outgoing ready = bodies.on(position, to.node()).map(message::withBody).orElse(message);
+        MessageBody body = ready.envelope().body();
+        if (body.payload().isEmpty() && !to.node().equals(router.links.self())) {
+          ready = ready.withBody(router.serialize(body.message()));
+        }
         ready.bind(to.incarnation());
         byNode.computeIfAbsent(to.node(), first -> new ArrayList<>()).add(ready);
       } catch (Throwable e) { // from the application's function that creates the request

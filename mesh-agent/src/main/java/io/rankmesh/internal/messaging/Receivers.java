@@ -144,7 +144,8 @@ public record Receivers(
               : inbox);
     }
     Located located = new Located(version, locations, targets);
-    if (version.isPresent() && locations.stream().noneMatch(Location::mayComeBack)) {
+    if (version.isPresent()
+        && locations.stream().noneMatch(Location.ComingBack.class::isInstance)) {
       Map<Location, Location> shared = new HashMap<>();
       locations.replaceAll(each -> shared.computeIfAbsent(each, first -> first));
       cache.set(located);

@@ -3,6 +3,7 @@ package io.rankmesh.internal.messaging;
 import akka.actor.ActorPath;
 import akka.actor.ActorPaths;
 import akka.actor.ActorRefProvider;
+import akka.actor.ChildActorPath;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.FunctionRef;
 import akka.actor.InternalActorRef;
@@ -71,6 +72,11 @@ public final class ReplyRefs {
     return Adapter.toTyped(functionRef(directory.child(name)));
   }
 
+  /** Like {@link #ref(String)}, but a message from this node needs no lookup of the handler. */
+  <T> ActorRef<T> ref(String name, Consumer<Object> handler) {
+    return Adapter.toTyped(functionRef(new ChildActorPath(directory, name, /* uid= */ 0), handler));
+  }
+
   /**
    * Returns the reference with this name on any node.
    *
@@ -108,12 +114,16 @@ public final class ReplyRefs {
   }
 
   private FunctionRef functionRef(ActorPath path) {
+    return functionRef(path, message -> tell(path.name(), message));
+  }
+
+  private FunctionRef functionRef(ActorPath path, Consumer<Object> handler) {
     return new FunctionRef(
         path,
         provider,
         system,
         (sender, message) -> {
-          tell(path.name(), message);
+          handler.accept(message);
           return BoxedUnit.UNIT;
         });
   }

@@ -4,12 +4,14 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import io.rankmesh.actor.FailureCause;
+import io.rankmesh.internal.diagnostics.AskProgress;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.internal.telemetry.service.ServiceTelemetry;
+import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.Payload;
@@ -17,7 +19,9 @@ import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * Sends the envelopes of a node: over the link to their receiver's node, or directly to a port on
@@ -33,11 +37,13 @@ public final class Router implements Extension {
   final Links links;
   final PayloadCodec codec;
   private final Function<Payload, Object> reader;
-  private final ReplyRefs replies;
-  private final OpenRequests requests;
+  private final ReplyRefs refs;
+  private final Replies replies;
+  private final AskLog askLog = new AskLog();
   private final ServiceTelemetry telemetry;
   private final Outbox outbox = new Outbox(this);
   private volatile boolean copiesLocalMessages;
+  private volatile LongSupplier clock = AwakeClock::nanos;
 
   private Router(ActorSystem<?> system) {
     Trace.findApiIn(system.dynamicAccess().classLoader());
@@ -47,8 +53,8 @@ public final class Router implements Extension {
     this.copiesLocalMessages =
         Settings.at(system.settings().config(), "mesh.link").flag("copy-local-messages");
     this.telemetry = ServiceTelemetry.get(system);
-    this.replies = new ReplyRefs(system);
-    this.requests = new OpenRequests(this, replies);
+    this.refs = new ReplyRefs(system);
+    this.replies = new Replies(this, refs);
   }
 
   public static Router get(ActorSystem<?> system) {
@@ -63,7 +69,11 @@ public final class Router implements Extension {
     return codec;
   }
 
-  public ReplyRefs replies() {
+  public ReplyRefs refs() {
+    return refs;
+  }
+
+  public Replies replies() {
     return replies;
   }
 
@@ -75,9 +85,32 @@ public final class Router implements Extension {
     return telemetry;
   }
 
-  /** Returns the requests that actors on this node have received. */
-  public OpenRequests requests() {
-    return requests;
+  AskLog askLog() {
+    return askLog;
+  }
+
+  /** Returns which actors of a world on this node have replied to the open and the latest asks. */
+  public List<AskProgress> progress(WorldId world) {
+    return askLog.progress(
+        world,
+        refs.handlers(Request.class)
+            .filter(Request::isOpen)
+            .map(request -> request.logged)
+            .toList(),
+        nanos());
+  }
+
+  /**
+   * Returns the time by which asks expire, both at their callers and at their receivers. It
+   * advances at most as fast as the ActorSystem's scheduler.
+   */
+  public long nanos() {
+    return clock.getAsLong();
+  }
+
+  /** Replaces the {@link AwakeClock}, in an ActorSystem whose scheduler a test advances. */
+  public void useClock(LongSupplier nanos) {
+    clock = nanos;
   }
 
   /** Returns whether receivers on this node get a deserialized copy, as those on others do. */
@@ -99,6 +132,13 @@ public final class Router implements Extension {
    */
   public MessageBody serialize(Object message) {
     return body(message.getClass(), codec.encode(message));
+  }
+
+  /**
+   * Returns a copy for this node that was made without serializing, as {@link PayloadCodec#copy}.
+   */
+  Optional<MessageBody> copy(Object message, OptionalLong limit) {
+    return copiesLocalMessages ? Optional.empty() : codec.copy(message, limit);
   }
 
   MessageBody body(Class<?> type, Payload payload) {

@@ -10,7 +10,7 @@ public final class MessagingAtRest {
 
   /** Asserts that a node has no open request, and counts no message towards its limits. */
   public static void assertOn(ActorSystem<?> system) {
-    assertThat(Router.get(system).replies().handlers(OpenRequests.Request.class)).isEmpty();
+    assertThat(Router.get(system).refs().handlers(Request.class).filter(Request::isOpen)).isEmpty();
     assertThat(Router.get(system).links().sendMemory())
         .extracting("small.bytes", "large.bytes")
         .allSatisfy(bytes -> assertThat(bytes).hasToString("0"));

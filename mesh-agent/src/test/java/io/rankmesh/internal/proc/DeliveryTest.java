@@ -9,7 +9,6 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.FailureCause;
-import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.core.Chunk;
 import io.rankmesh.internal.link.core.Chunk.Head;
@@ -24,6 +23,7 @@ import io.rankmesh.internal.link.core.Receiver;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.messaging.MailboxPort;
 import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.internal.messaging.Token;
 import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.internal.proc.lifecycle.MailboxMarker;
 import io.rankmesh.internal.protocol.AskFailure;
@@ -39,7 +39,6 @@ import io.rankmesh.topology.PortId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -122,7 +121,7 @@ class DeliveryTest {
     actor.tell(delivery("of another epoch", inbox(Duration.ofHours(1))));
 
     handled.expectMessage("of another epoch");
-    assertThat(delivery("again", over).begin()).isFalse();
+    assertThat(over.begin(System.nanoTime())).isFalse();
   }
 
   @Test
@@ -144,11 +143,17 @@ class DeliveryTest {
   void anAskThatRacesAFailureNamesIt() {
     TestProbe<AskFailure> caller = kit.createTestProbe();
     ActorRef<Object> replyTo = node.callback(reply -> caller.ref().tell((AskFailure) reply));
-    MailboxPort port = port(kit.createTestProbe().ref(), MailboxPort.Kind.PLAIN);
+    MailboxPort port =
+        MailboxPort.plain(
+            Router.get(kit.system()),
+            proc(),
+            TARGET.port(),
+            String.class,
+            kit.createTestProbe().ref());
     MessageBody closesThePortWhenRead =
         MessageBody.serialized(
             String.class,
-            null,
+            new Payload(/* serializerId= */ 1, /* manifest= */ "", new byte[0]),
             none -> {
               port.close(Optional.of("failed: out of ink"));
               return "print";
@@ -167,30 +172,34 @@ class DeliveryTest {
 
     port.receive(
         new MessageEnvelope(Router.CLIENT, TARGET.port(), closesThePortWhenRead, ask),
-        inbox(Duration.ofHours(1)));
+        inbox(Duration.ofHours(1)),
+        /* number= */ 1);
 
     assertThat(caller.receiveMessage().toString()).contains("out of ink");
   }
 
-  /** Returns a message as a port puts it into a mailbox. */
-  private static Delivery delivery(String text, Inbox inbox) {
-    TestProbe<Delivery> mailbox = kit.createTestProbe();
-    port(mailbox.ref(), MailboxPort.Kind.GUARDED)
-        .receive(MessageEnvelope.of(Router.CLIENT, TARGET.port(), MessageBody.of(text)), inbox);
+  /** Returns the token that a port puts into a mailbox for a message. */
+  private static Token delivery(String text, Inbox inbox) {
+    TestProbe<Token> mailbox = kit.createTestProbe();
+    MessageEnvelope envelope =
+        MessageEnvelope.of(Router.CLIENT, TARGET.port(), MessageBody.of(text));
+    guardedPort(mailbox.ref()).receive(envelope, inbox, /* number= */ 1);
     return mailbox.receiveMessage();
   }
 
-  private static MailboxPort port(ActorRef<?> receiver, MailboxPort.Kind kind) {
-    LinkedProc proc = node.links.local(TARGET.port().owner().owner());
-    return new MailboxPort(
+  private static MailboxPort guardedPort(ActorRef<?> receiver) {
+    return MailboxPort.guarded(
         Router.get(kit.system()),
-        proc,
-        TARGET.port(),
+        proc(),
+        TARGET.port().owner(),
         String.class,
         receiver,
-        kind,
-        OptionalInt.empty(),
-        Optional.empty());
+        /* service= */ Optional.empty(),
+        /* work= */ Optional.empty());
+  }
+
+  private static LinkedProc proc() {
+    return node.links.local(TARGET.port().owner().owner());
   }
 
   /**
@@ -207,7 +216,8 @@ class DeliveryTest {
           }
 
           @Override
-          public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox) {
+          public Optional<FailureCause> receive(
+              MessageEnvelope envelope, Inbox inbox, long number) {
             made[0] = inbox;
             return Optional.empty();
           }

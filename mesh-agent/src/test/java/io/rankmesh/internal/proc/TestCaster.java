@@ -109,7 +109,7 @@ final class TestCaster {
 
   /** The replies to an ask, and a {@link AskFailure} for each failure. */
   final class Answers {
-    private final ReplyRefs refs = Router.get(node.kit.system()).replies();
+    private final ReplyRefs refs = Router.get(node.kit.system()).refs();
     private final String id = refs.newName();
     private final TestProbe<Object> arrived = node.probe(Object.class);
 
@@ -150,12 +150,12 @@ final class TestCaster {
     }
 
     void cancel(Receivers to) {
-      router.requests().cancel(to, 0, id, /* isOvertaken= */ false);
+      router.replies().cancel(to, 0, id, /* isOvertaken= */ false);
     }
 
     /** Tells the first receiver that another replica has answered. */
     void overtake(Receivers to) {
-      router.requests().cancel(to, 0, id, /* isOvertaken= */ true);
+      router.replies().cancel(to, 0, id, /* isOvertaken= */ true);
     }
 
     void expectNoMore() {

@@ -111,7 +111,7 @@ final class TestNode implements AutoCloseable {
 
   /** Returns a reference whose handler runs on the thread that sends a message to it. */
   <T> ActorRef<T> callback(Consumer<Object> handler) {
-    ReplyRefs refs = Router.get(kit.system()).replies();
+    ReplyRefs refs = Router.get(kit.system()).refs();
     String name = refs.newName();
     refs.open(name, handler);
     return refs.ref(name);

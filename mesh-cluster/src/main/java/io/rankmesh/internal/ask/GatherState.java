@@ -15,10 +15,7 @@ import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
-import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.List;
-import java.util.Optional;
 
 /**
  * Tracks which receivers have replied and which have failed. The first result for each receiver
@@ -30,9 +27,6 @@ final class GatherState<R> {
   private final PayloadCodec codec;
   private final ReplySink<R, ?> sink;
   private final BitSet awaited = new BitSet();
-
-  /** The failures that wait for a more precise cause. */
-  private final List<AskFailure> heldBack = new ArrayList<>();
 
   GatherState(Receivers receivers, Class<R> type, PayloadCodec codec, ReplySink<R, ?> sink) {
     this.receivers = receivers;
@@ -59,6 +53,11 @@ final class GatherState<R> {
     return position >= 0 && awaited.get(position);
   }
 
+  /** Returns the lowest position that is {@linkplain #awaits awaited}; negative if none is. */
+  int firstOutstanding() {
+    return awaited.nextSetBit(0);
+  }
+
   /** Returns the positions of the receivers that are {@linkplain #awaits awaited}. */
   int[] outstanding() {
     return awaited.stream().toArray();
@@ -70,12 +69,11 @@ final class GatherState<R> {
     if (!awaits(position)) {
       return;
     }
-    if (body.payload().isEmpty() && body.message() instanceof AskFailure skip) { // from this node
-      fail(skip);
+    if (!body.needsReading() && body.message() instanceof AskFailure failure) { // from this node
+      fail(failure);
       return;
     }
-    if (body.payload().isEmpty()
-        && type.isInstance(body.message())) { // immutable, and from this node
+    if (!body.needsReading() && type.isInstance(body.message())) {
       settle(position, new Reply.Value<>(type.cast(body.message())));
       return;
     }
@@ -94,61 +92,6 @@ final class GatherState<R> {
     settle(position, new Reply.Value<>(value));
   }
 
-  /** Records a reported failure, or holds it back if the loss of a proc may yet explain it. */
-  void onFailure(AskFailure failure, CachedWorld world) {
-    boolean isLoss =
-        failure.cause() instanceof FailureCause.ProcLost lost
-            && (isToAgents() || !lost.isPlanned());
-    if (!isLoss && !failure.mayHideLoss()) {
-      fail(failure);
-    } else if (world.end().isPresent() || world.rank(failure.rank()).live().isEmpty()) {
-      explain(failure, world);
-    } else {
-      heldBack.add(failure);
-    }
-  }
-
-  boolean hasHeldBack() {
-    return !heldBack.isEmpty();
-  }
-
-  /** Returns whether a held-back failure shows that a whole proc is ending. */
-  boolean expectsLoss() {
-    return isToAgents()
-        || heldBack.stream()
-            .anyMatch(failure ->
-                failure.cause() instanceof FailureCause.NoSuchName missing
-                    && missing.name().actor().isEmpty());
-  }
-
-  /**
-   * For each held-back failure whose proc is now known to be lost, records that loss as the cause.
-   */
-  void explainLosses(CachedWorld world) {
-    heldBack.stream()
-        .filter(failure -> world.rank(failure.rank()).loss().isPresent())
-        .forEach(failure -> explain(failure, world));
-  }
-
-  /** Stops waiting for the causes of the held-back failures. */
-  void releaseHeldBack(CachedWorld world) {
-    heldBack.forEach(failure -> explain(failure, world));
-    heldBack.clear();
-  }
-
-  /** Records a failure with the end of its proc or world as the cause, if there is one. */
-  private void explain(AskFailure failure, CachedWorld world) {
-    int position = receivers.position(failure.rank());
-    Optional<ProcHealth> loss = world.rank(failure.rank()).loss();
-    if (loss.isPresent()) {
-      onLost(position, loss.get());
-    } else if (world.end().isPresent()) {
-      onTerminated(position, world.end().get());
-    } else {
-      fail(failure);
-    }
-  }
-
   /** Fails a receiver, because its proc has ended. */
   void onLost(int position, ProcHealth end) {
     ActorId member = receivers.member(position);
@@ -163,7 +106,7 @@ final class GatherState<R> {
     }
   }
 
-  private void onTerminated(int position, TerminationCause termination) {
+  void onTerminated(int position, TerminationCause termination) {
     FailureCause cause = new FailureCause.WorldTerminated(termination.how());
     fail(position, cause, name(position) + ": " + cause);
   }
@@ -197,7 +140,7 @@ final class GatherState<R> {
         : receivers.nameOf(position);
   }
 
-  private void fail(AskFailure failure) {
+  void fail(AskFailure failure) {
     int position = receivers.position(failure.rank());
     fail(position, failure.cause(), receivers.nameOf(position) + ": " + failure.message());
   }

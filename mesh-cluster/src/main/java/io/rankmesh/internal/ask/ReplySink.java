@@ -1,5 +1,7 @@
 package io.rankmesh.internal.ask;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.Done;
 import io.rankmesh.Ask.ReplyConsumer;
 import io.rankmesh.Gathered;
@@ -10,6 +12,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Processes the replies to a request. Receives exactly one reply per position. Called by one thread
@@ -49,6 +52,25 @@ public interface ReplySink<R, T> {
       public T result() {
         return result.apply(
             new Gathered<>(ValueMesh.of(replies.length, position -> replies[position])));
+      }
+    };
+  }
+
+  /** Takes the value of the only reply, and throws like {@link Gathered#valuesOrThrow}. */
+  static <R> ReplySink<R, R> one() {
+    return new ReplySink<>() {
+      private @Nullable Reply<R> only;
+
+      @Override
+      public void onReply(int position, Reply<R> reply) {
+        only = reply;
+      }
+
+      @Override
+      public R result() {
+        return only instanceof Reply.Value<R>(R value)
+            ? value
+            : new Gathered<>(ValueMesh.of(1, _ -> requireNonNull(only))).valuesOrThrow().get(0);
       }
     };
   }

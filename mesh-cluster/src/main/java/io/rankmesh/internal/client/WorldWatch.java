@@ -47,6 +47,7 @@ public final class WorldWatch implements WorldSubscription.Listener {
   private final boolean followsName;
   private volatile Optional<TerminationCause> previousEnd = Optional.empty();
   private final Links links;
+  private final OpenAsks asks;
   private final Set<Listener> listeners = new LinkedHashSet<>();
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
@@ -73,6 +74,7 @@ public final class WorldWatch implements WorldSubscription.Listener {
     this.client = client;
     this.ref = ref;
     this.links = Links.get(client.system());
+    this.asks = OpenAsks.get(client.system());
     this.state = CachedWorld.unknown(ref);
   }
 
@@ -109,6 +111,13 @@ public final class WorldWatch implements WorldSubscription.Listener {
 
   public WorldDirectory directory() {
     return directory;
+  }
+
+  /**
+   * Returns the asks of this node, which hear of lost procs, other replicas and the end of a world.
+   */
+  public OpenAsks asks() {
+    return asks;
   }
 
   public WorldRef ref() {
@@ -242,6 +251,9 @@ public final class WorldWatch implements WorldSubscription.Listener {
       diff = change.apply(state);
       state = diff.after();
       List.copyOf(listeners).forEach(listener -> listener.onChange(diff));
+      if (!diff.ends().isEmpty() || diff.changesShards() || state.end().isPresent()) {
+        asks.forEach(ask -> ask.onChange(this, diff));
+      }
     }
     updateLinks(diff);
     logSilentHosts(diff.before().summary(), diff.after().summary());

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /**
@@ -41,6 +42,8 @@ final class NodeLiveness {
 
   /** The uids of the nodes that have left the cluster, but still have ranks in the cached world. */
   private final Set<Long> departed = ConcurrentHashMap.newKeySet();
+
+  private final AtomicInteger departures = new AtomicInteger();
 
   /** The nodes that the cluster reports as unreachable, by their uids. */
   private final Map<Long, Address> unreachable = new ConcurrentHashMap<>();
@@ -62,6 +65,11 @@ final class NodeLiveness {
   /** Returns whether messages may go to a proc now. */
   boolean isAvailable(ProcInfo proc) {
     return !departed.contains(proc.incarnation().nodeUid()) && !isUnreachable(proc);
+  }
+
+  /** Returns a number that changes with {@link #isAvailable}; empty if that may change any time. */
+  Optional<Integer> version() {
+    return isInCluster && unreachable.isEmpty() ? Optional.of(departures.get()) : Optional.empty();
   }
 
   /** Returns whether this node is a host, and its cluster has no other node. */
@@ -146,6 +154,7 @@ final class NodeLiveness {
     if (hosts.contains(node)) {
       if (!(event instanceof MemberLeft)) {
         departed.add(node);
+        departures.incrementAndGet();
       }
       refresh.run();
     }

@@ -305,6 +305,15 @@ public final class ServiceClient implements Directory, ObservedService {
         .orElseGet(() -> whileMissing(world, rank));
   }
 
+  @Override
+  public Optional<?> version() {
+    return early.isHolding()
+        ? Optional.empty()
+        : nodes.version().map(liveness -> new Version(watch.state(), liveness));
+  }
+
+  private record Version(CachedWorld world, int liveness) {}
+
   /** Messages wait for a missing member, unless its rank has no place and no prospect of one. */
   private static Location whileMissing(CachedWorld world, CachedRank rank) {
     Optional<WorldCause.Unplaced> unplaced = unplaced(world, rank.id().rank().value());

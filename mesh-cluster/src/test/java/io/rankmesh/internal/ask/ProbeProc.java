@@ -19,7 +19,6 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /** A proc with one actor on the node of a test kit. The actor forwards its messages to a probe. */
 final class ProbeProc<M> implements LinkedProc {
@@ -35,15 +34,7 @@ final class ProbeProc<M> implements LinkedProc {
     this.node = kit.system().address().toString();
     this.probe = kit.createTestProbe(messages);
     this.inbox =
-        new MailboxPort(
-            Router.get(kit.system()),
-            this,
-            actor.inbox(),
-            messages,
-            probe.ref(),
-            MailboxPort.Kind.PLAIN,
-            OptionalInt.empty(),
-            Optional.empty());
+        MailboxPort.plain(Router.get(kit.system()), this, actor.inbox(), messages, probe.ref());
     Links.get(kit.system()).add(this);
   }
 
@@ -62,7 +53,7 @@ final class ProbeProc<M> implements LinkedProc {
   }
 
   boolean owesReply() {
-    return inbox.owesReply();
+    return inbox.requests().isAnyAwaited();
   }
 
   /** Ends the actor. */

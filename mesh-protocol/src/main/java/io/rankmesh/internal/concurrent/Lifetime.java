@@ -111,7 +111,7 @@ public final class Lifetime implements Extension {
    * afterwards, also without CoordinatedShutdown. A death watch would report it too late for that.
    */
   @SuppressWarnings("deprecation")
-  private boolean isOver() {
+  public boolean isOver() {
     return system.guardian().isTerminated();
   }
 

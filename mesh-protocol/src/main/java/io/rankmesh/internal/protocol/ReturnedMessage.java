@@ -4,7 +4,6 @@ import akka.actor.DeadLetterSuppression;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.protocol.routing.MessageEnvelope;
-import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
 import java.util.Optional;
@@ -50,7 +49,9 @@ public record ReturnedMessage(
 
   @Override
   public OptionalLong sizeBytes() {
-    return envelope.body().payload().stream().mapToLong(Payload::size).findAny();
+    return envelope.body().size() == 0 && envelope.body().payload().isEmpty()
+        ? OptionalLong.empty()
+        : OptionalLong.of(envelope.body().size());
   }
 
   @Override

@@ -10,10 +10,12 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.internal.error.Throwables;
+import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.Payload;
 import java.io.IOException;
 import java.lang.invoke.MethodType;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -117,9 +119,24 @@ public final class PayloadCodec {
     return (T) value;
   }
 
-  /** Returns whether this codec has deserialized a value of this class. */
+  /**
+   * Returns a copy of a value for a receiver in this JVM, if it can be made without serializing.
+   * That is tried only for a class that this codec has deserialized, so the first value of a class
+   * always shows whether it could reach another node.
+   *
+   * @param limit the size in bytes above which the result is empty. Without one, the size of the
+   *     result is only a rough estimate.
+   */
+  public Optional<MessageBody> copy(Object value, OptionalLong limit) {
+    long largest = Math.min(limit.orElse(Long.MAX_VALUE), mesh.maxMessageSize());
+    return hasDecoded(value.getClass())
+        ? ValueCopier.copy(value, largest, /* isExact= */ limit.isPresent())
+        : Optional.empty();
+  }
+
+  /** Returns whether this codec has deserialized a value of this class, or the mesh owns it. */
   public boolean hasDecoded(Class<?> type) {
-    return decoded.contains(type);
+    return decoded.contains(type) || AllowedTypes.isProtocol(type);
   }
 
   private Object read(Payload payload, boolean isShared) throws IOException {

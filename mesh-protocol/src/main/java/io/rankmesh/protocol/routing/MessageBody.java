@@ -1,27 +1,42 @@
 package io.rankmesh.protocol.routing;
 
+import static java.util.Objects.requireNonNull;
+
+import akka.annotation.InternalApi;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The message in an envelope: an object, or its serialized form. The body of a serialized message
- * need not keep the object.
- */
+/** The message in an envelope: an object, its serialized form, or both. */
 public final class MessageBody {
   private final Class<?> type;
-  private final @Nullable Payload payload; // null if the message was not serialized
-  private final Function<Payload, Object> reader;
+  private final @Nullable Object message;
+  private final @Nullable Payload payload;
+  private final @Nullable Function<Payload, Object> reader; // null if there is a message
+  private final long size;
 
-  private MessageBody(Class<?> type, @Nullable Payload payload, Function<Payload, Object> reader) {
+  private MessageBody(
+      Class<?> type,
+      @Nullable Object message,
+      @Nullable Payload payload,
+      @Nullable Function<Payload, Object> reader,
+      long size) {
     this.type = type;
+    this.message = message;
     this.payload = payload;
     this.reader = reader;
+    this.size = size;
   }
 
-  /** Returns the body of a message that was not serialized. */
+  /** Returns the body of a message that was not serialized, and whose size is unknown. */
   public static MessageBody of(Object message) {
-    return new MessageBody(message.getClass(), null, none -> message);
+    return of(message, 0);
+  }
+
+  /** Returns the body of a message that was not serialized, and has about this many bytes. */
+  @InternalApi
+  public static MessageBody of(Object message, long size) {
+    return new MessageBody(message.getClass(), message, null, null, size);
   }
 
   /**
@@ -31,7 +46,13 @@ public final class MessageBody {
    */
   public static MessageBody serialized(
       Class<?> type, Payload payload, Function<Payload, Object> reader) {
-    return new MessageBody(type, payload, reader);
+    return new MessageBody(type, null, payload, reader, payload.size());
+  }
+
+  /** Returns a body that gives out this object, of which the present body is a copy. */
+  @InternalApi
+  public MessageBody withOriginal(Object original) {
+    return new MessageBody(type, original, payload, null, size);
   }
 
   public Class<?> type() {
@@ -43,9 +64,15 @@ public final class MessageBody {
     return Optional.ofNullable(payload);
   }
 
-  /** Returns the number of serialized bytes. */
+  /** Returns the number of serialized bytes, or else an estimate, or else 0. */
   public long size() {
-    return payload == null ? 0 : payload.size();
+    return size;
+  }
+
+  /** Returns whether {@link #message} has to deserialize. */
+  @InternalApi
+  public boolean needsReading() {
+    return message == null;
   }
 
   /**
@@ -54,11 +81,11 @@ public final class MessageBody {
    * @throws IllegalArgumentException if the message cannot be deserialized
    */
   public Object message() {
-    return reader.apply(payload);
+    return message != null ? message : requireNonNull(reader).apply(requireNonNull(payload));
   }
 
   @Override
   public String toString() {
-    return type.getTypeName() + payload().map(it -> " (" + it.size() + " bytes)").orElse("");
+    return type.getTypeName() + (size == 0 ? "" : " (" + size + " bytes)");
   }
 }

@@ -9,20 +9,27 @@ import java.util.Optional;
 /** Receives the envelopes of a link, in two steps: it reads a payload, and then takes envelopes. */
 public interface InboundPort {
   /**
-   * Deserializes a payload, once for all its receivers. Called on {@code
-   * mesh.serialization-dispatcher} if the payload is large, and otherwise on the link's thread.
+   * Returns the body that all receivers of a payload share. Called on {@code
+   * mesh.serialization-dispatcher} if the payload is large or {@link #mayBlockInRead}, and
+   * otherwise on the link's thread.
    *
    * @throws IllegalArgumentException if that fails; the message is then returned with this error
    */
   MessageBody read(Payload payload);
 
+  /** Returns whether {@link #read} runs code of the application, even for a small payload. */
+  default boolean mayBlockInRead() {
+    return false;
+  }
+
   /**
    * Takes an envelope. Called on the link's thread, in the order of its lane; must not block. The
    * handler of the message must call {@link Inbox#begin} first.
    *
+   * @param number identifies the message for {@link Inbox#reject}
    * @return the reason if the port cannot accept the message
    */
-  Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox);
+  Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox, long number);
 
   /** Returns true if waiting messages will never be handled. A port does not open again. */
   default boolean isClosed() {
@@ -42,7 +49,7 @@ public interface InboundPort {
     }
 
     @Override
-    public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox) {
+    public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox, long number) {
       return whyClosed();
     }
 

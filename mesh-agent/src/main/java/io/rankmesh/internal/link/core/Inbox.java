@@ -2,6 +2,7 @@ package io.rankmesh.internal.link.core;
 
 import static java.util.Objects.requireNonNull;
 
+import io.rankmesh.actor.FailureCause;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
@@ -9,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * The receiver's state of a destination in one epoch. An actor must call {@link #begin} before it
@@ -29,8 +32,11 @@ public final class Inbox {
   final Target target;
   final InboundPort port;
   private final int number;
+  private final Rejects rejects;
   private final ReceivedEcho echo;
   private final Runnable wake;
+  private final Queue<LinkAck.Reject> rejected = new ConcurrentLinkedQueue<>();
+  private boolean isFinal; // whether further rejects are too late to count
   private volatile long begun;
 
   /** The count of begun messages up to which the sender wants a prompt ack. */
@@ -43,7 +49,14 @@ public final class Inbox {
 
   private boolean active;
 
-  Inbox(int number, Target target, InboundPort port, ReceivedEcho echo, Runnable wake) {
+  Inbox(
+      int number,
+      Target target,
+      InboundPort port,
+      ReceivedEcho echo,
+      Rejects rejects,
+      Runnable wake) {
+    this.rejects = rejects;
     this.target = target;
     this.wake = wake;
     this.number = number;
@@ -78,6 +91,22 @@ public final class Inbox {
   }
 
   /**
+   * Returns the next message to its sender, instead of {@linkplain #begin beginning} it. That has
+   * no effect if the message is returned or retransmitted anyway.
+   */
+  public void reject(long message, FailureCause why) {
+    rejected.add(new LinkAck.Reject(number, message, why));
+  }
+
+  /** Passes on the rejected messages, which then no longer count as taken. */
+  private void collectRejects() {
+    for (var next = rejected.poll(); next != null && !isFinal; next = rejected.poll()) {
+      taken--;
+      rejects.add(next);
+    }
+  }
+
+  /**
    * Converts a time of this node to the sender's clock. The result is too late by about the latency
    * of the network, however long a message has waited on its way. Valid after a successful {@link
    * #begin}.
@@ -105,6 +134,8 @@ public final class Inbox {
    */
   void seal() {
     BEGUN.getAndBitwiseOr(this, SEALED);
+    collectRejects();
+    isFinal = true;
   }
 
   /**
@@ -141,6 +172,7 @@ public final class Inbox {
 
       reportedIn = ackNumber;
     }
+    collectRejects(); // after the count, which the sender would otherwise take to include them
     return over
         ? new LinkAck.Progress(number, reported, taken - reported, port.whyClosed())
         : new LinkAck.Progress(number, reported, 0, Optional.empty());
@@ -169,6 +201,7 @@ public final class Inbox {
   static final class Inboxes {
     private final ReceivedEcho echo;
     private final Runnable wake;
+    private final Rejects rejects;
     private final List<Inbox> active = new ArrayList<>();
     private final Map<Integer, Inbox> places = new HashMap<>();
     private long confirmed = Long.MIN_VALUE;
@@ -179,14 +212,15 @@ public final class Inbox {
      * @param wake called on any thread when an actor starts to handle a message that the sender
      *     waits for
      */
-    Inboxes(ReceivedEcho echo, Runnable wake) {
+    Inboxes(ReceivedEcho echo, Rejects rejects, Runnable wake) {
+      this.rejects = rejects;
       this.wake = wake;
       this.echo = echo;
     }
 
     /** Assigns a number to a port. */
     void put(int number, Target target, InboundPort port) {
-      places.put(Destinations.place(number), new Inbox(number, target, port, echo, wake));
+      places.put(Destinations.place(number), new Inbox(number, target, port, echo, rejects, wake));
     }
 
     Inbox of(int number) {
@@ -246,7 +280,13 @@ public final class Inbox {
       return false;
     }
 
-    /** Returns all progress that the sender may not have received. */
+    void collectRejects() {
+      active.forEach(Inbox::collectRejects);
+    }
+
+    /**
+     * Returns all progress that the sender may not have received. Call it before Rejects.report.
+     */
     List<LinkAck.Progress> report(long ackNumber) {
       active.removeIf(inbox -> inbox.deactivate(confirmed));
       List<LinkAck.Progress> progress = new ArrayList<>();

@@ -100,7 +100,7 @@ public final class Outgoing {
   public Outgoing withBody(MessageBody body) {
     MessageEnvelope other =
         new MessageEnvelope(envelope.sender(), target.port(), body, envelope.headers());
-    boolean isShared = body.payload().orElse(null) == content.payload;
+    boolean isShared = body.payload().isEmpty() || body.payload().get() == content.payload;
     Outgoing copy = new Outgoing(other, target, listener, isShared ? content : new Content(body));
     copy.isAttempt = isAttempt;
     return copy;

@@ -181,6 +181,9 @@ final class ReceiveBuffer {
     String lane = message.first.target.lane();
     if (lanes.containsKey(lane) || !deliver(message, now)) {
       lanes.computeIfAbsent(lane, name -> new ArrayDeque<>()).add(message);
+      if (message.memory == null && message.first.port.mayBlockInRead()) {
+        isRead(message, message.first.port); // ahead of its turn, to keep the readers busy
+      }
     }
   }
 
@@ -226,12 +229,12 @@ final class ReceiveBuffer {
     return port == inbox.port ? inbox : inboxes.replace(inbox, port);
   }
 
-  /** Reads a small payload at once, and starts to read a large one on another thread. */
+  /** Reads a payload at once if that is quick, and otherwise starts to on another thread. */
   private boolean isRead(Incoming message, InboundPort port) {
     if (message.reading == null) {
       Payload payload = requireNonNull(message.payload);
       message.payload = null;
-      if (message.memory == null) {
+      if (message.memory == null && !port.mayBlockInRead()) {
         message.reading = CompletableFuture.completedFuture(Read.of(port, payload));
       } else {
         message.reading =
@@ -256,7 +259,8 @@ final class ReceiveBuffer {
             inbox.target.port(),
             requireNonNull(read.body()),
             requireNonNull(message.itsHeaders)),
-        inbox);
+        inbox,
+        message.number);
   }
 
   /**

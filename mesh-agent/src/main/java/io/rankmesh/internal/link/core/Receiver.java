@@ -4,6 +4,7 @@ import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.core.InboundPort.Directory;
 import io.rankmesh.internal.link.core.Inbox.Inboxes;
 import io.rankmesh.internal.link.core.LinkAck.EchoState;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -113,8 +114,8 @@ public final class Receiver {
     lostIn = 0;
     sealed = exit.isPresent();
     echo = new ReceivedEcho(limits.echoTtl());
-    inboxes = new Inboxes(echo, wake);
     rejects = new Rejects();
+    inboxes = new Inboxes(echo, rejects, wake);
     buffer = new ReceiveBuffer(node, inboxes, rejects, wake);
     ackNumberBefore = ackNumber;
     isAckDue = newEpoch > 0;
@@ -144,6 +145,7 @@ public final class Receiver {
     if (!buffer.isEmpty()) {
       buffer.deliver(now);
     }
+    inboxes.collectRejects();
     return isAckDue(now) ? ack(now) : null;
   }
 
@@ -166,6 +168,7 @@ public final class Receiver {
     isAckDue = false;
     unacked = 0;
     ackedAt = now;
+    List<LinkAck.Progress> progress = inboxes.report(ackNumber);
     return new LinkAck(
         node.uid(),
         epoch,
@@ -177,7 +180,7 @@ public final class Receiver {
         limits.credit(),
         buffer.grants(),
         rejects.report(ackNumber),
-        inboxes.report(ackNumber),
+        progress,
         exit);
   }
 

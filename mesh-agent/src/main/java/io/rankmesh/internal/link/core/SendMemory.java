@@ -57,6 +57,24 @@ public final class SendMemory {
     return Optional.empty();
   }
 
+  /** Counts memory that a sender needs for a receiver, like small messages to it. Never refuses. */
+  public Reservation reserve(Object receiver, long bytes) {
+    Account account = accountOf(receiver);
+    account.smallBytes.addAndGet(bytes);
+    small.bytes.addAndGet(bytes);
+    AtomicLong left = new AtomicLong(bytes);
+    return () -> {
+      long released = left.getAndSet(0);
+      account.smallBytes.addAndGet(-released);
+      small.bytes.addAndGet(-released);
+    };
+  }
+
+  /** Memory that is counted until the first call of its method. */
+  public interface Reservation {
+    void release();
+  }
+
   private static Optional<Overflow> overflow(String what, long limit, String setting) {
     return Optional.of(
         new Overflow(
@@ -99,7 +117,9 @@ public final class SendMemory {
       return known;
     }
     if (accounts.size() >= sweepAt) {
-      accounts.values().removeIf(account -> account.messages.get() == 0);
+      accounts
+          .values()
+          .removeIf(account -> account.smallBytes.get() + account.largeBytes.get() == 0);
       sweepAt = 2 * accounts.size() + IDLE_ACCOUNTS;
     }
     return accounts.computeIfAbsent(receiver, first -> new Account());
@@ -132,7 +152,10 @@ public final class SendMemory {
     /** Counts a payload from the admission of its first envelope to the outcome of its last. */
     void add(Outgoing.Content content, int sign) {
       long size = ENVELOPE_BYTES;
-      if (isFirstOrLast(content.admitted.addAndGet(sign), sign) && content.payload != null) {
+      boolean isWhole = isFirstOrLast(content.admitted.addAndGet(sign), sign);
+      if (isWhole && content.payload == null) {
+        size += content.size;
+      } else if (isWhole && content.payload != null) {
         size += content.payload.bytes().length;
         for (byte[] attachment : content.payload.attachments()) {
           Integer uses = attachments.merge(attachment, sign, (a, b) -> a + b == 0 ? null : a + b);

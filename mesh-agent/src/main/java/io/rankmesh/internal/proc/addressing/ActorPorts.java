@@ -5,7 +5,7 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.CastPoint;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.internal.link.Delivery;
+import io.rankmesh.internal.messaging.Delivery;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;

@@ -42,7 +42,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Function;
 
 /**
@@ -185,15 +184,7 @@ public final class AddressBook {
 
   private Route toControlPlane() {
     MailboxPort port =
-        new MailboxPort(
-            router,
-            self,
-            CONTROL_PLANE,
-            SystemMessage.class,
-            controlPlane,
-            MailboxPort.Kind.PLAIN,
-            OptionalInt.empty(),
-            Optional.empty());
+        MailboxPort.plain(router, self, CONTROL_PLANE, SystemMessage.class, controlPlane);
     return message -> router.sendHere(message, port);
   }
 

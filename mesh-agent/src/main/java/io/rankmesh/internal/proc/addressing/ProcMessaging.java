@@ -15,14 +15,13 @@ import io.rankmesh.actor.FailureCause.OwnerTimedOut;
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.Delivery;
 import io.rankmesh.internal.messaging.MailboxPort;
-import io.rankmesh.internal.messaging.MailboxPort.Kind;
 import io.rankmesh.internal.messaging.OngoingWork;
 import io.rankmesh.internal.messaging.OrphanedRequests;
 import io.rankmesh.internal.messaging.Outcome;
@@ -52,7 +51,6 @@ import io.rankmesh.topology.ProcId;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -203,7 +201,7 @@ public final class ProcMessaging implements LinkedProc {
    */
   public boolean owesReply(ActorId actor) {
     MailboxPort inbox = ports.get(actor.inbox());
-    return inbox != null && inbox.owesReply();
+    return inbox != null && inbox.requests().isAnyAwaited();
   }
 
   /**
@@ -220,19 +218,20 @@ public final class ProcMessaging implements LinkedProc {
    */
   public Optional<OrphanedRequests> orphanRequests(ActorId actor) {
     return Optional.ofNullable(ports.get(actor.inbox()))
-        .map(MailboxPort::orphanBegunRequests)
+        .map(inbox -> inbox.requests().orphanBegun())
         .filter(OrphanedRequests::isAnyOpen);
   }
 
   /** Returns whether a running actor has answered any ask. */
   public boolean hasReplied(ActorId actor) {
     MailboxPort inbox = ports.get(actor.inbox());
-    return inbox != null && inbox.hasReplied();
+    return inbox != null && inbox.requests().hasReplied();
   }
 
   /** Returns for how long an actor has let its asks time out, and answered none, if so. */
   public Optional<UnansweredAsks.Silence> silence(ActorId actor) {
-    return Optional.ofNullable(ports.get(actor.inbox())).flatMap(MailboxPort::silence);
+    return Optional.ofNullable(ports.get(actor.inbox()))
+        .flatMap(inbox -> inbox.requests().silence());
   }
 
   /**
@@ -251,11 +250,7 @@ public final class ProcMessaging implements LinkedProc {
     owners.add(actor);
     MailboxPort inherited = ports.get(actor.inbox());
     if (inherited == null) {
-      Kind kind = service.isPresent() ? Kind.INHERITABLE : Kind.GUARDED;
-      OptionalInt limit = service.map(ServiceSpec::maxOngoingAsks).orElse(OptionalInt.empty());
-      open(
-          actor.inbox(),
-          new MailboxPort(router, this, actor.inbox(), messages, child, kind, limit, work));
+      open(actor.inbox(), MailboxPort.guarded(router, this, actor, messages, child, service, work));
     } else {
       inherited.passTo(child);
     }
@@ -272,17 +267,7 @@ public final class ProcMessaging implements LinkedProc {
   }
 
   <M> void open(PortId port, Class<M> messages, ActorRef<M> receiver) {
-    open(
-        port,
-        new MailboxPort(
-            router,
-            this,
-            port,
-            messages,
-            receiver,
-            Kind.PLAIN,
-            OptionalInt.empty(),
-            Optional.empty()));
+    open(port, MailboxPort.plain(router, this, port, messages, receiver));
   }
 
   private void open(PortId id, MailboxPort port) {

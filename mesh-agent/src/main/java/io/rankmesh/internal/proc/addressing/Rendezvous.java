@@ -107,7 +107,7 @@ public final class Rendezvous {
    */
   public CompletableFuture<EndpointState> find(int rank, String endpoint) {
     CompletableFuture<EndpointState> state = new CompletableFuture<>();
-    ReplyRefs refs = Router.get(system).replies();
+    ReplyRefs refs = Router.get(system).refs();
     String replyTo = refs.newName();
     Consumer<Object> handler =
         reply -> state.completeAsync(() -> (EndpointState) reply, MeshProps.executor(system));

@@ -123,7 +123,7 @@ public final class StackReader {
     LocalProcs.get(system).blockingTasks().running().forEach(this::observe);
     this.now = System.nanoTime();
     this.asks =
-        Router.get(system).requests().progress(world).stream()
+        Router.get(system).progress(world).stream()
             .filter(request -> !computeActors.contains(request.actor()))
             .filter(request ->
                 request.missing().isEmpty()

@@ -13,9 +13,12 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.internal.error.Throwables;
-import io.rankmesh.internal.link.Delivery;
+import io.rankmesh.internal.messaging.Delivery;
+import io.rankmesh.internal.messaging.Token;
 import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.internal.time.AwakeClock;
+import io.rankmesh.protocol.routing.MessageBody;
+import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.service.ServiceSpec;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
@@ -32,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * Intercepts all messages and signals of a user actor. The guard records which thread runs the
  * actor's code, and since when, so that a blocked actor can be reported and interrupted. An {@link
  * Error} that the actor throws becomes a failure of this actor only; Akka would exit the JVM. The
- * guard skips a message that has been returned to its sender or will be retransmitted. After the
+ * guard pulls the messages of the mesh from the actor's port, one for each {@link Token}. After the
  * lease of its host has expired, an actor receives only PostStop, to release its resources.
  *
  * <p>The guard also stops its actor in order, so that the actor finishes what it has taken. It
@@ -41,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each message costs a few writes, a compare-and-set and a clock read.
  */
-public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
+public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> implements Token.Puller {
   /** The interval at which the stop signal is repeated until the actor has stopped. */
   private static final Duration STOP_INTERVAL = Duration.ofMillis(200);
 
@@ -200,7 +203,7 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
       return target.apply(context, messages(message));
     }
     if (!mayRun.getAsBoolean()) {
-      // Send the message to dead letters, as for a stopped actor. A Delivery goes back to its
+      // Send the message to dead letters, as for a stopped actor. That of a token goes back to its
       // sender when its port closes.
       context.asJava().getSystem().deadLetters().tell(message);
       return Behaviors.same();
@@ -221,16 +224,35 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
       context.asJava().getSystem().deadLetters().tell(message);
       return Behaviors.stopped();
     }
-    if (!(message instanceof Delivery delivery)) {
+    if (!(message instanceof Token token)) {
       return receive(context, message, target);
     }
-    if (skipsDeliveries || !delivery.begin()) {
-      skippedAt = OptionalLong.of(AwakeClock.nanos());
+    if (skipsDeliveries) {
+      onMissed();
       return Behaviors.same();
     }
-    if (!delivery.admit()) {
-      return Behaviors.same();
+    Optional<Delivery> pulled = token.pull(this);
+    return pulled.isEmpty() ? Behaviors.same() : deliver(context, pulled.get(), target);
+  }
+
+  /** Counts the deserializer as code of the actor, so that it can be reported and interrupted. */
+  @Override
+  public Object read(MessageBody body) {
+    thread.enter(Payload.class);
+    try {
+      return body.message();
+    } finally {
+      thread.leave();
     }
+  }
+
+  @Override
+  public void onMissed() {
+    skippedAt = OptionalLong.of(AwakeClock.nanos());
+  }
+
+  private Behavior<M> deliver(
+      TypedActorContext<Object> context, Delivery delivery, ReceiveTarget<M> target) {
     handed = delivery;
     hasBegunDelivery = true;
     Trace.Scope trace = delivery.trace().enter();

@@ -2,7 +2,7 @@ package io.rankmesh.internal.proc.lifecycle;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
-import io.rankmesh.internal.link.Delivery;
+import io.rankmesh.internal.messaging.Token;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -10,9 +10,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back the casts and asks to an actor while it has as many ongoing asks as it may. They have
- * not begun, so they can still be skipped, or go to the actor's successor. They keep their order.
- * Messages that were sent directly to the actor, such as the results of its futures, pass them.
+ * Holds back the {@link Token}s of an actor while it has as many ongoing asks as it may. Their
+ * messages stay in the port, so they can still be skipped, or go to the actor's successor. They
+ * keep their order. Messages that were sent directly to the actor, such as the results of its
+ * futures, pass them.
  *
  * <p>They also wait while the persistent member of a service recovers or writes. Akka would put
  * them into a stash, which drops them when it is full, and when the member fails or is stopped by
@@ -65,7 +66,7 @@ final class HeldMessages {
       isPersistentMember = true;
     }
     boolean keepsOrder =
-        message instanceof Delivery
+        message instanceof Token
             || message instanceof MailboxMarker
             || (isPersistentMember && message instanceof ActorGuard.Stop);
     if (keepsOrder && (!held.isEmpty() || mustWait(message))) {
@@ -102,9 +103,9 @@ final class HeldMessages {
 
   private boolean mustWait(Object message) {
     boolean waits =
-        message instanceof Delivery delivery
+        message instanceof Token token
             && !skipsDeliveries.getAsBoolean()
-            && (delivery.mustWait(wake)
+            && (token.mustWait(wake)
                 || (isPersistentMember && !isStarving && BehaviorInternals.wouldStash(context)));
     if (waits && !isPollScheduled) {
       isPollScheduled = true;

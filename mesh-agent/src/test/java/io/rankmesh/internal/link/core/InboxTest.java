@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class InboxTest {
   private final ReceivedEcho echo = new ReceivedEcho(100);
   private final TestLink.Box box = new TestLink.Box();
-  private final Inbox inbox = new Inbox(7, TestLink.target(7), box, echo, () -> {});
+  private final Inbox inbox = new Inbox(7, TestLink.target(7), box, echo, new Rejects(), () -> {});
 
   private void take(int count) {
     for (int i = 0; i < count; i++) {
@@ -30,7 +30,7 @@ class InboxTest {
 
     ReceivedEcho valid = new ReceivedEcho(100);
     valid.renew(0);
-    Inbox other = new Inbox(7, TestLink.target(7), box, valid, () -> {});
+    Inbox other = new Inbox(7, TestLink.target(7), box, valid, new Rejects(), () -> {});
     assertThat(other.begin(99)).isTrue();
     assertThat(other.begin(100)).isFalse();
     assertThat(other.begin(99)).isFalse();
@@ -87,7 +87,7 @@ class InboxTest {
     for (int round = 0; round < 300; round++) {
       ReceivedEcho valid = new ReceivedEcho(100);
       valid.renew(0);
-      Inboxes inboxes = new Inboxes(valid, () -> {});
+      Inboxes inboxes = new Inboxes(valid, new Rejects(), () -> {});
       inboxes.put(0, TestLink.target(0), box);
       Inbox raced = inboxes.of(0);
       inboxes.taken(raced);

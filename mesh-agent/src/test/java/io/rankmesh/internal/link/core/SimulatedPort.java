@@ -25,7 +25,7 @@ final class SimulatedPort implements InboundPort {
   private boolean refuses;
   private double busyness;
 
-  private record Waiting(int id, Inbox inbox) {}
+  private record Waiting(int id, Inbox inbox, long number) {}
 
   /**
    * An actor that does nothing.
@@ -45,9 +45,9 @@ final class SimulatedPort implements InboundPort {
   }
 
   @Override
-  public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox) {
+  public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox, long number) {
     int id = ledger.idOf(envelope);
-    if (id % 13 == 5) {
+    if (id % 26 == 5) {
       return Optional.of(new CannotDeserialize("13"));
     }
     if (refuses) {
@@ -55,9 +55,9 @@ final class SimulatedPort implements InboundPort {
           new ProcLost(ledger.entry(id).target.port().owner().owner(), "is restarting", true));
     }
     if (atOnce && !closed) {
-      begin(new Waiting(id, inbox));
+      begin(new Waiting(id, inbox, number));
     } else {
-      mailbox.add(new Waiting(id, inbox));
+      mailbox.add(new Waiting(id, inbox, number));
       next();
     }
     return Optional.empty();
@@ -108,7 +108,9 @@ final class SimulatedPort implements InboundPort {
   }
 
   private void begin(Waiting waiting) {
-    if (waiting.inbox().begin(machine.now())) {
+    if (waiting.id() % 26 == 18) { // the actor finds out only when it reads the message
+      waiting.inbox().reject(waiting.number(), new CannotDeserialize("13"));
+    } else if (waiting.inbox().begin(machine.now())) {
       ledger.begun(waiting.id());
     } else {
       ledger.step(() -> "refused " + waiting.id());

@@ -58,7 +58,7 @@ final class TestLink implements Directory {
     }
 
     @Override
-    public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox) {
+    public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox, long number) {
       if (rejects.isEmpty()) {
         messages.add(numberOf(envelope));
         envelopes.add(envelope);

@@ -174,7 +174,7 @@ final class DriverClassLoader extends ClassLoader {
 
   private CompletableFuture<byte[]> fetch(Fetch.Kind kind, String name) {
     CompletableFuture<byte[]> result = new CompletableFuture<>();
-    ReplyRefs refs = Router.get(system).replies();
+    ReplyRefs refs = Router.get(system).refs();
     String replyTo = refs.newName();
     Consumer<Object> handler =
         reply -> {
