@@ -150,7 +150,7 @@ class OwnTerminationTest {
 
     // An ordinary shutdown continues at once, and would race with the failures of the links.
     shutDownUntil(mesh, CoordinatedShutdown.PhaseBeforeActorSystemTerminate());
-    get(Links.get(mesh.system()).close(new FailureCause.SenderTerminated()));
+    get(Links.get(mesh.system()).exit().close(new FailureCause.SenderTerminated()));
 
     assertTerminated("gather", unanswered(echo).gather());
     assertTerminated("deliver", echo.deliver(new Echo.Speak()));

@@ -388,8 +388,6 @@ public final class ProcAgent {
         .onMessage(ProcAgentCommand.ReportAcknowledged.class, then(supervisor::onAcknowledged))
         // The messages of actors
         .onMessage(
-            ProcAgentCommand.RouteMessages.class, then(route -> messaging.addresses().flush()))
-        .onMessage(
             ProcAgentCommand.RetryAddresses.class, then(retry -> messaging.addresses().retry()))
         .onMessage(
             ProcAgentCommand.SpawnsOverdue.class, then(timer -> messaging.stopAwaitingSpawns()))

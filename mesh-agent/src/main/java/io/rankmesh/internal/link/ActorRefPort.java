@@ -6,8 +6,8 @@ import akka.actor.ActorPath;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import io.rankmesh.actor.FailureCause;
+import io.rankmesh.internal.link.core.DeliveryCounter;
 import io.rankmesh.internal.link.core.InboundPort;
-import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.wire.PayloadCodec;
@@ -53,7 +53,8 @@ record ActorRefPort(ActorRefResolver resolver, PayloadCodec codec) implements In
   }
 
   @Override
-  public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox, long number) {
+  public Optional<FailureCause> receive(
+      MessageEnvelope envelope, DeliveryCounter inbox, long number) {
     if (envelope.body().message() instanceof Addressed addressed
         && inbox.begin(System.nanoTime())) {
       addressed.recipient().tell(addressed.message());

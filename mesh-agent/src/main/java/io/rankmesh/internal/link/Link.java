@@ -315,6 +315,7 @@ public final class Link {
     private Behavior<Command> onStopped() {
       links.forget(link, sender.epoch(), 0); // after a failure, the next message starts a new link
       links
+          .exit()
           .afterEchoesOrExit()
           .thenRun(() -> sender.terminate(new SenderTerminated(), AwakeClock.nanos()))
           .whenComplete((done, defect) -> {

@@ -142,7 +142,7 @@ final class LinkEndpoint {
     LinkSettings limits = links.settings();
     Executor readers = context.getSystem().dispatchers().lookup(Links.SERIALIZATION_DISPATCHER);
     ReassemblyMemory memory = new ReassemblyMemory(limits.queueBytes());
-    this.node = new Receiver.Node(links.uid(), limits, links::port, memory, readers);
+    this.node = new Receiver.Node(links.uid(), limits, links.ports()::find, memory, readers);
   }
 
   static Behavior<Command> create(Links links) {

@@ -54,6 +54,24 @@ import java.util.function.Function;
  *
  * <p>The format is frozen, because nodes of other versions read it. New data belongs in the labels
  * of the headers. Another format would need another manifest, which older nodes refuse.
+ *
+ * <p>This is a frame, in the types of {@link WireBuffer}. A field in brackets is present if a flag
+ * says so, one with {@code ?} is optional, and one with {@code *} is a list.
+ *
+ * <pre>
+ * frame        = from:fixed to:fixed epoch:number echo:fixed clockOffset:fixed ackNumber:fixed
+ *                number:number round:number ackRequested:octet ackTo:text chunk*
+ * chunk        = flags:octet (whole | announcement | fragment | name)
+ * whole        = head payload:bytes [attachment:bytes*]
+ * announcement = head size:number arrays:number
+ * fragment     = message:number arrayLength:number data:bytes
+ * name         = destination:number port:text incarnation:number lane:text
+ * head         = destination:number* type:number [serializer:number manifest:text] [sender:text]
+ *                [headers]
+ * headers      = (key:text value:text)* cast:text? replyTo? inReplyTo:text?
+ * replyTo      = node:text ask:text slot:text? expectsStatus:octet sentAt:fixed timeout:number
+ *                isLongRunning:octet
+ * </pre>
  */
 public final class LinkSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer {

@@ -2,64 +2,44 @@ package io.rankmesh.internal.link;
 
 import akka.Done;
 import akka.actor.ActorPath;
-import akka.actor.CoordinatedShutdown;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
-import akka.actor.typed.PostStop;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
-import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
-import io.rankmesh.actor.FailureCause;
-import io.rankmesh.actor.FailureCause.NoSuchName;
-import io.rankmesh.actor.FailureCause.NodeRemoved;
-import io.rankmesh.actor.FailureCause.ProcLost;
-import io.rankmesh.actor.FailureCause.SenderTerminated;
-import io.rankmesh.actor.FailureCause.StaleIncarnation;
-import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.concurrent.Lifetime;
 import io.rankmesh.internal.concurrent.SharedPool;
 import io.rankmesh.internal.diagnostics.LinkStats;
 import io.rankmesh.internal.diagnostics.MeshLinks.NodeLinks;
-import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.SendMemory;
-import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.link.core.Sender;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.settings.ToleratedSilence;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.topology.PortId;
-import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.ObjLongConsumer;
 
-/**
- * The outgoing links of a node, and the local procs that receive messages over links. Thread-safe;
- * no method blocks.
- */
+/** The links of a node to all others. Thread-safe; no method blocks. */
 public final class Links implements Extension {
   /**
    * The props of the link actors. The link actors share their dispatcher with Artery's streams, so
@@ -89,12 +69,8 @@ public final class Links implements Extension {
   private final LinkSettings settings;
   private final long uid;
   private final String self;
-  private final Map<ProcId, LinkedProc> procs = new ConcurrentHashMap<>();
-
-  /** The newest incarnation of each proc that was stopped for a planned restart or move. */
-  private final Map<ProcId, Long> handedOver = new ConcurrentHashMap<>();
-
-  private final Set<ProcId> finished = ConcurrentHashMap.newKeySet();
+  private final LocalPorts ports;
+  private final NodeExit exit;
   private final Map<String, Link> links = new ConcurrentHashMap<>();
   private final AtomicLong lost = new AtomicLong();
   private final AtomicLong made = new AtomicLong();
@@ -102,12 +78,7 @@ public final class Links implements Extension {
   private final UndeliveredLog undelivered = new UndeliveredLog();
   private final Lifetime lifetime;
   private final ActorRefPort refs;
-  private final Map<PortId, InboundPort> nodePorts = new ConcurrentHashMap<>();
-  private final ActorRef<LinkEndpoint.Command> endpoint;
-  private final AtomicBoolean isClosing = new AtomicBoolean();
-  private final CompletableFuture<Done> closed = new CompletableFuture<>();
-  private volatile Supplier<CompletionStage<Done>> beforeClose =
-      () -> CompletableFuture.completedFuture(Done.getInstance());
+  final ActorRef<LinkEndpoint.Command> endpoint;
 
   private Links(ActorSystem<?> system) {
     this.system = system;
@@ -120,31 +91,14 @@ public final class Links implements Extension {
     this.uid = ((ExtendedActorSystem) Adapter.toClassic(system)).uid(); // as in Akka Cluster
     this.self = system.address().toString();
     this.refs = new ActorRefPort(ActorRefResolver.get(system), new PayloadCodec(system));
-    open(ActorRefPort.ID, refs);
+    this.ports = new LocalPorts(system, forgetAfter);
+    ports.open(ActorRefPort.ID, refs);
     this.endpoint = system.systemActorOf(LinkEndpoint.create(this), LinkEndpoint.NAME, PROPS);
-    CoordinatedShutdown.get(system)
-        .addTask(
-            CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "mesh-links", this::onShutdown);
     this.lifetime = Lifetime.get(system);
-    system.systemActorOf(untilTermination(), "mesh-end-of-links", PROPS);
+    this.exit = new NodeExit(this);
+    exit.follow(system);
     Adapter.toClassic(system).registerOnTermination(undelivered::endInterval);
     Adapter.toClassic(system).registerOnTermination(SharedPool::onSystemTerminated);
-  }
-
-  /**
-   * Returns an actor that marks the links as closed when it stops. It stops during shutdown even if
-   * a blocked actor keeps the ActorSystem from terminating.
-   */
-  private Behavior<Void> untilTermination() {
-    return Behaviors.receive(Void.class)
-        .onSignal(
-            PostStop.class,
-            stopped -> {
-              closed.complete(Done.getInstance());
-              undelivered.endInterval();
-              return Behaviors.same();
-            })
-        .build();
   }
 
   static LinkSettings settings(Config root) {
@@ -161,58 +115,13 @@ public final class Links implements Extension {
     return ID.apply(system);
   }
 
-  /** Registers a proc to receive messages. Replaces an earlier proc of the same name. */
-  public void add(LinkedProc proc) {
-    procs.put(proc.id(), proc);
+  /** Returns the procs and ports of this node. */
+  public LocalPorts ports() {
+    return ports;
   }
 
-  /** Opens a port of the node itself, for messages that are {@link Target#FOR_REPLIES}. */
-  public void open(PortId id, InboundPort port) {
-    nodePorts.put(id, port);
-  }
-
-  /** Unregisters a proc. It receives no further messages. */
-  public void remove(LinkedProc proc) {
-    procs.remove(proc.id(), proc);
-  }
-
-  /**
-   * Records the planned stop of a proc, so that later messages to that incarnation are returned
-   * with the restart as their reason.
-   */
-  public void handOver(ProcId proc, long incarnation) {
-    handedOver.put(proc, incarnation);
-    system
-        .scheduler()
-        .scheduleOnce(
-            forgetAfter, () -> handedOver.remove(proc, incarnation), MeshProps.executor(system));
-  }
-
-  /**
-   * Returns why a port is not on this node.
-   *
-   * @param incarnation the intended incarnation of its proc, or {@link Target#ANY_INCARNATION}
-   */
-  private FailureCause missing(PortId port, long incarnation) {
-    ProcId id = port.owner().owner();
-    LinkedProc proc = procs.get(id);
-    if (proc != null && isIncarnation(proc, incarnation)) {
-      return proc.missing(port);
-    }
-    Long stopped = handedOver.get(id);
-    if (stopped != null && incarnation != Target.ANY_INCARNATION && incarnation <= stopped) {
-      return new ProcHealth.Restarting().loss(id);
-    }
-    return proc == null ? new NoSuchName(id) : new StaleIncarnation(proc.incarnation());
-  }
-
-  private static boolean isIncarnation(LinkedProc proc, long incarnation) {
-    return incarnation == Target.ANY_INCARNATION || incarnation == proc.incarnation().number();
-  }
-
-  /** Returns the proc if it runs on this node, otherwise null. */
-  public @Nullable LinkedProc local(ProcId proc) {
-    return procs.get(proc);
+  public NodeExit exit() {
+    return exit;
   }
 
   /**
@@ -253,14 +162,6 @@ public final class Links implements Extension {
               return null;
             });
     return kept == null;
-  }
-
-  /**
-   * Completes when all echoes that this node has sent so far have expired, or when this node has
-   * closed its links to exit.
-   */
-  CompletableFuture<?> afterEchoesOrExit() {
-    return CompletableFuture.anyOf(closed, AwakeClock.after(Duration.ofNanos(settings.fence())));
   }
 
   /** Returns an epoch that no discarded link has used. */
@@ -311,68 +212,12 @@ public final class Links implements Extension {
         .thenApply(all -> Done.getInstance());
   }
 
-  private CompletionStage<Done> onShutdown() {
-    return close(new NodeRemoved(self));
-  }
-
-  /**
-   * Closes all links because this node exits, so that the other nodes know each outcome. Waits only
-   * briefly for an outgoing link that makes no progress, because its peer may be exiting, too. Only
-   * the first call has an effect. Completes at the latest after the delivery timeout.
-   *
-   * @param why the reason with which unhandled and later messages to this node are returned
-   */
-  public CompletionStage<Done> close(FailureCause why) {
-    if (isClosing.compareAndSet(false, true)) {
-      CompletableFuture<Done> flushed = new CompletableFuture<>();
-      endpoint.tell(new LinkEndpoint.Flush(flushed));
-      flushed
-          .thenCompose(done -> beforeClose.get())
-          .thenCompose(done -> drain(settings.patience()))
-          .thenRun(() -> sendFin(why));
-      AwakeClock.completeOnTimeout(
-          closed, Done.getInstance(), Duration.ofNanos(settings.delivery()));
-    }
-    return closed;
-  }
-
-  /**
-   * Records that a JVM proc has finished its planned stop. Closes the links when all procs of this
-   * node have finished.
-   */
-  public CompletionStage<Done> closeAfterLast(ProcId proc, FailureCause why) {
-    finished.add(proc);
-    return finished.containsAll(procs.keySet())
-        ? close(why)
-        : CompletableFuture.completedFuture(Done.getInstance());
-  }
-
-  /**
-   * Sends a FIN on each outgoing link, and the final acks on the incoming ones. Waits longer for
-   * the confirmations after a planned restart or move, because only then must each outcome be
-   * certain.
-   */
-  private void sendFin(FailureCause why) {
-    links
-        .values()
-        .forEach(
-            link -> link.report((sender, now) -> sender.terminate(new SenderTerminated(), now)));
-    boolean isPlanned = why instanceof ProcLost || !handedOver.isEmpty();
-    Duration timeout = Duration.ofNanos(isPlanned ? settings.linger() : settings.probeAfter());
-    endpoint.tell(new LinkEndpoint.Exit(why, timeout, closed));
-  }
-
-  /** Sets the task that sends the last messages of this node. It must complete in bounded time. */
-  public void beforeClose(Supplier<CompletionStage<Done>> task) {
-    beforeClose = task;
-  }
-
   /**
    * Reports that the process of a node has definitely exited. Messages in transit to it are
    * returned immediately.
    */
   public void ended(long node) {
-    links.values().forEach(link -> link.report((sender, now) -> sender.onPeerExited(node, now)));
+    reportToAll((sender, now) -> sender.onPeerExited(node, now));
     endpoint.tell(new LinkEndpoint.PeerExited(node));
   }
 
@@ -381,7 +226,7 @@ public final class Links implements Extension {
    * as soon as the last echo to it has expired.
    */
   public void removed(long node) {
-    links.values().forEach(link -> link.report((sender, now) -> sender.onRemoved(node, now)));
+    reportToAll((sender, now) -> sender.onRemoved(node, now));
   }
 
   /**
@@ -403,6 +248,10 @@ public final class Links implements Extension {
     if (lost.hasExited()) {
       endpoint.tell(new LinkEndpoint.PeerExited(lost.uid()));
     }
+  }
+
+  void reportToAll(ObjLongConsumer<Sender> event) {
+    links.values().forEach(link -> link.report(event));
   }
 
   /** Reports which node now runs at an address. Any previous node at that address has exited. */
@@ -473,20 +322,6 @@ public final class Links implements Extension {
   /** Returns the unique id of this node. */
   public long uid() {
     return uid;
-  }
-
-  /** Returns the port for a target. If there is none, returns a port that refuses all messages. */
-  public InboundPort port(Target target) {
-    PortId port = target.port();
-    if (target.isForReplies()) {
-      InboundPort own = nodePorts.get(port);
-      return own == null ? new InboundPort.Missing(new NoSuchName(port)) : own;
-    }
-    LinkedProc proc = procs.get(port.owner().owner());
-    if (proc == null || !isIncarnation(proc, target.incarnation())) {
-      return new InboundPort.Missing(missing(port, target.incarnation()));
-    }
-    return proc.find(port).orElseGet(() -> new InboundPort.Missing(proc.missing(port)));
   }
 
   private Link start(String address) {

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.messaging;
 
 import io.rankmesh.actor.FailureCause;
-import io.rankmesh.internal.link.core.Inbox;
+import io.rankmesh.internal.link.core.DeliveryCounter;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +37,10 @@ abstract sealed class Arrival {
 
   /** An envelope from another node. Its link notices by itself when the port closes. */
   static final class FromLink extends Arrival {
-    private final Inbox inbox;
+    private final DeliveryCounter inbox;
     private final long number;
 
-    FromLink(MessageEnvelope envelope, Inbox inbox, long number) {
+    FromLink(MessageEnvelope envelope, DeliveryCounter inbox, long number) {
       super(envelope);
       this.inbox = inbox;
       this.number = number;

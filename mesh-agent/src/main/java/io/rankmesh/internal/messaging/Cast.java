@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  * call.
  */
 public final class Cast {
-  private static final Outbox.Bodies SAME_ON_ALL_NODES = (position, node) -> Optional.empty();
 
   private final Router router;
   private final Receivers receivers;
@@ -51,7 +50,7 @@ public final class Cast {
   /** Present only for a copy, which can be withdrawn. */
   private @Nullable List<Receipt> sent;
 
-  private Outbox.Bodies onOtherNode = SAME_ON_ALL_NODES;
+  private Outbox.Bodies onOtherNode = Outbox.Bodies.UNCHANGED;
 
   /** The two bodies of a message: one for receivers on this node, and one for all others. */
   private record Message(MessageBody here, MessageBody snapshot) {}
@@ -110,7 +109,7 @@ public final class Cast {
 
   /** Keeps the messages of {@link #ofEachNode} as they are if a rank moves. Returns this cast. */
   public Cast forAnyNode() {
-    onOtherNode = SAME_ON_ALL_NODES;
+    onOtherNode = Outbox.Bodies.UNCHANGED;
     return this;
   }
 
@@ -272,7 +271,7 @@ public final class Cast {
    * Sends the envelopes for the receivers at these positions, and returns their receipts in the
    * same order. They are requests if {@code replyTo} is present.
    */
-  public List<Receipt> send(
+  public Receipt[] send(
       int[] positions,
       ActorId sender,
       Labels labels,
@@ -293,19 +292,24 @@ public final class Cast {
               : envelopes.get(0).copyFor(target));
     }
     // A message that has to wait keeps only its snapshot, which is what the memory limits count.
-    List<Receipt> receipts =
+    Receipt[] receipts =
         router
             .outbox()
-            .post(receivers, located.locations(), positions, envelopes, this::bodyOn, onOtherNode);
+            .post(
+                receivers.directory(),
+                located.locations(),
+                positions,
+                envelopes,
+                this::bodyOn,
+                onOtherNode);
     if (sent != null) {
-      sent.addAll(receipts);
+      sent.addAll(Arrays.asList(receipts));
     }
     for (int i = 0; i < positions.length; i++) {
       if (receivers.isDispensable(positions[i])) {
         receivers
             .directory()
-            .onDispensable(
-                receivers.ranks()[positions[i]], receipts.get(i), envelopes.get(i).size());
+            .onDispensable(receivers.ranks()[positions[i]], receipts[i], envelopes.get(i).size());
       }
     }
     return receipts;

@@ -2,6 +2,7 @@ package io.rankmesh.internal.messaging;
 
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.topology.ActorId;
+import java.time.Duration;
 import java.util.Optional;
 
 /** What a sender knows of the actors of one world. Its methods are thread-safe, and never block. */
@@ -21,6 +22,14 @@ public interface Directory {
   /** Describes what a member is doing, for a message that has waited for it in vain. */
   default String whyUnavailable(ActorId member) {
     return "its member is not running";
+  }
+
+  /**
+   * Returns how long a cast waits for a member, if that is not the delivery timeout of a link. It
+   * is then returned as timed out.
+   */
+  default Optional<Duration> patience() {
+    return Optional.empty();
   }
 
   /** Returns whether a replica is among those whose failure fails a message to its shard. */
@@ -50,9 +59,10 @@ public interface Directory {
         implements Location {}
 
     /**
-     * The member is starting, moving or restarting, so the message waits.
+     * The member is starting, moving or restarting, or its address is unknown, so the message
+     * waits.
      *
-     * @param hasHost false if no node is left that could start it
+     * @param hasHost false if no node is known that could start it
      */
     record ComingBack(boolean hasHost) implements Location {}
 

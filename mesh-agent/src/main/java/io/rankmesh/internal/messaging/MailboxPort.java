@@ -4,8 +4,8 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.CannotDeserialize;
 import io.rankmesh.internal.link.LinkedProc;
+import io.rankmesh.internal.link.core.DeliveryCounter;
 import io.rankmesh.internal.link.core.InboundPort;
-import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.protocol.AskFailure;
 import io.rankmesh.internal.telemetry.Trace;
@@ -113,13 +113,14 @@ public final class MailboxPort implements InboundPort {
   }
 
   @Override
-  public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox, long number) {
+  public Optional<FailureCause> receive(
+      MessageEnvelope envelope, DeliveryCounter inbox, long number) {
     return offer(new Arrival.FromLink(envelope, inbox, number));
   }
 
-  /** Accepts an envelope from this node, or returns it to its sender. */
-  void receive(Outgoing message) {
-    offer(new Arrival.FromHere(message)).ifPresent(message::returned);
+  /** Takes an envelope from this node. Returns the reason if the caller must return it instead. */
+  public Optional<FailureCause> receive(Outgoing message) {
+    return offer(new Arrival.FromHere(message));
   }
 
   private Optional<FailureCause> offer(Arrival arrival) {

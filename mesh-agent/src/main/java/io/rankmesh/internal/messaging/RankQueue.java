@@ -206,6 +206,14 @@ final class RankQueue<E extends RankQueue.Entry> {
     Stream.concat(inFlight.stream(), waiting.stream()).toList().forEach(it -> withdraw(it, why));
   }
 
+  /** Removes the messages that wait. The caller must return them to their senders. */
+  List<Outgoing> removeWaiting() {
+    List<Outgoing> removed = waiting.stream().map(Entry::message).toList();
+    waiting.forEach(entry -> entry.state = State.RETURNED);
+    waiting.clear();
+    return removed;
+  }
+
   private static boolean isAt(Location location, Running proc) {
     return location instanceof Running at && at.incarnation() == proc.incarnation();
   }
@@ -231,7 +239,7 @@ final class RankQueue<E extends RankQueue.Entry> {
     if (awaitsTick || !(location instanceof Running at)) {
       return false;
     }
-    return isProbing()
+    return isProbing() && at.mayComeBack()
         ? inFlight.isEmpty()
         : at.restart() != Restart.BY_PROC || (inFlight.size() < WINDOW && openBytes < WINDOW_BYTES);
   }
@@ -351,6 +359,7 @@ final class RankQueue<E extends RankQueue.Entry> {
     if (location instanceof Running
         && now - progressAt >= lateOutcomes
         && !inFlight.isEmpty()
+        && inFlight.element().to().mayComeBack()
         && !isAt(location, inFlight.element().to())) {
       List.copyOf(inFlight).forEach(old -> onReturned(old, new FailureCause.Unknown(), now));
     }

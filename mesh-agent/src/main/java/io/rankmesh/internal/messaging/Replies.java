@@ -4,8 +4,8 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.concurrent.Futures;
+import io.rankmesh.internal.link.core.DeliveryCounter;
 import io.rankmesh.internal.link.core.InboundPort;
-import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.protocol.AskCancelled;
@@ -62,10 +62,14 @@ public final class Replies {
   Replies(Router router, ReplyRefs refs) {
     this.router = router;
     this.refs = refs;
-    router.links.open(PORT, new Port());
-    router.links.beforeClose(() ->
-        Futures.attempt(CompletableFuture.allOf(lastReports.toArray(CompletableFuture<?>[]::new)))
-            .thenApply(_ -> Done.getInstance()));
+    router.links.ports().open(PORT, new Port());
+    router
+        .links
+        .exit()
+        .beforeClose(() ->
+            Futures.attempt(
+                    CompletableFuture.allOf(lastReports.toArray(CompletableFuture<?>[]::new)))
+                .thenApply(_ -> Done.getInstance()));
   }
 
   /**
@@ -87,7 +91,7 @@ public final class Replies {
         new Headers(Labels.none(), Optional.empty(), Optional.empty(), Optional.of(to.ask()));
     Target lane = body.size() <= MAX_SHARED_BYTES ? from.small : from.large;
     MessageEnvelope envelope = new MessageEnvelope(from.actor, PORT, body, headers);
-    router.send(to.node(), List.of(new Outgoing(envelope, lane, listener)));
+    router.links.to(to.node()).post(List.of(new Outgoing(envelope, lane, listener)));
   }
 
   /**
@@ -129,7 +133,8 @@ public final class Replies {
     }
 
     @Override
-    public Optional<FailureCause> receive(MessageEnvelope reply, Inbox inbox, long number) {
+    public Optional<FailureCause> receive(
+        MessageEnvelope reply, DeliveryCounter inbox, long number) {
       if (inbox.begin(System.nanoTime())) {
         reply.headers().inReplyTo().ifPresent(ask -> refs.tell(ask, reply));
       }

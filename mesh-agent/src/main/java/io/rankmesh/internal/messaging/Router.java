@@ -3,11 +3,8 @@ package io.rankmesh.internal.messaging;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
-import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.diagnostics.AskProgress;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.link.core.InboundPort;
-import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.settings.Settings;
 import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.internal.telemetry.service.ServiceTelemetry;
@@ -23,11 +20,7 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/**
- * Sends the envelopes of a node: over the link to their receiver's node, or directly to a port on
- * this node. Thread-safe; no method blocks. The envelopes that one thread sends to one receiver
- * keep their order.
- */
+/** The parts of the message path that exist once on each node, and what they share. Thread-safe. */
 public final class Router implements Extension {
   /** The sender of casts and asks that do not come from an actor on a proc. */
   public static final ActorId CLIENT = WorldId.SYSTEM.proc(0).actor("client", 0);
@@ -143,32 +136,6 @@ public final class Router implements Extension {
 
   MessageBody body(Class<?> type, Payload payload) {
     return MessageBody.serialized(type, payload, reader);
-  }
-
-  /** Sends envelopes, or returns them to their sender. Those to another node must be serialized. */
-  public void send(String node, List<Outgoing> messages) {
-    if (node.equals(links.self())) {
-      messages.forEach(message -> sendHere(message, links.port(message.target())));
-    } else {
-      links.to(node).post(messages);
-    }
-  }
-
-  /** Sends an envelope to a port on this node, or returns it to its sender. */
-  public void sendHere(Outgoing message, InboundPort found) {
-    if (!(found instanceof MailboxPort port)) {
-      message.returned(found.whyClosed().orElseThrow());
-    } else if (admit(message)) {
-      port.receive(message);
-    }
-  }
-
-  /** Counts a message towards the node's limits. Returns false if it was returned instead. */
-  public boolean admit(Outgoing message) {
-    Optional<FailureCause.Overflow> full =
-        links.sendMemory().admit(message, message.target().port());
-    full.ifPresent(message::returned);
-    return full.isEmpty();
   }
 
   /** Reports a message to a member that this node drops, because it has waited too long. */

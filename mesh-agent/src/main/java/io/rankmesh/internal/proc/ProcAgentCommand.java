@@ -124,9 +124,6 @@ public sealed interface ProcAgentCommand extends DeadLetterSuppression {
 
   record CloseClient(ActorId client) implements ProcAgentCommand {}
 
-  /** More messages are waiting than the agent has sent in one batch. */
-  record RouteMessages() implements ProcAgentCommand {}
-
   /** Messages have waited for an address for the retry interval. */
   record RetryAddresses() implements ProcAgentCommand {}
 

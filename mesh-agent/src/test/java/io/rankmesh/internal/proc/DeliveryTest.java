@@ -13,9 +13,9 @@ import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.core.Chunk;
 import io.rankmesh.internal.link.core.Chunk.Head;
 import io.rankmesh.internal.link.core.Chunk.PayloadType;
+import io.rankmesh.internal.link.core.DeliveryCounter;
 import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.InboundPort;
-import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.internal.link.core.LinkAck;
 import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.ReassemblyMemory;
@@ -114,7 +114,7 @@ class DeliveryTest {
   @Test
   @DisplayName("RT-5: after an echo has expired, no message of that epoch is handled")
   void nothingIsHandledAfterAnExpiredEcho() {
-    Inbox over = inbox(Duration.ofNanos(1));
+    DeliveryCounter over = inbox(Duration.ofNanos(1));
 
     actor.tell(delivery("too late", over));
     actor.tell(delivery("still too late", over));
@@ -179,7 +179,7 @@ class DeliveryTest {
   }
 
   /** Returns the token that a port puts into a mailbox for a message. */
-  private static Token delivery(String text, Inbox inbox) {
+  private static Token delivery(String text, DeliveryCounter inbox) {
     TestProbe<Token> mailbox = kit.createTestProbe();
     MessageEnvelope envelope =
         MessageEnvelope.of(Router.CLIENT, TARGET.port(), MessageBody.of(text));
@@ -199,15 +199,15 @@ class DeliveryTest {
   }
 
   private static LinkedProc proc() {
-    return node.links.local(TARGET.port().owner().owner());
+    return node.links.ports().local(TARGET.port().owner().owner());
   }
 
   /**
    * Returns an inbox with one message, as the receiver of a link creates it, and an echo with this
    * TTL.
    */
-  private static Inbox inbox(Duration echoTtl) {
-    Inbox[] made = new Inbox[1];
+  private static DeliveryCounter inbox(Duration echoTtl) {
+    DeliveryCounter[] made = new DeliveryCounter[1];
     InboundPort port =
         new InboundPort() {
           @Override
@@ -217,7 +217,7 @@ class DeliveryTest {
 
           @Override
           public Optional<FailureCause> receive(
-              MessageEnvelope envelope, Inbox inbox, long number) {
+              MessageEnvelope envelope, DeliveryCounter inbox, long number) {
             made[0] = inbox;
             return Optional.empty();
           }

@@ -111,7 +111,7 @@ class HandoverTest {
     proc.join();
     sender.hears(proc);
     PortId member = proc.actor(world.name()).inbox();
-    Waiting.until("the inbox", () -> shared.links.local(proc.id).find(member).isPresent());
+    Waiting.until("the inbox", () -> shared.links.ports().local(proc.id).find(member).isPresent());
     client.send(member, 0);
     heard.expectMessage(0);
     client.send(member, 1);
@@ -148,7 +148,7 @@ class HandoverTest {
       proc = here.proc(world.proc(0).toString());
       client.send(inbox, 2);
       requestHandOver(Duration.ZERO);
-      Waiting.until("the exit", () -> here.links.local(proc.id) == null);
+      Waiting.until("the exit", () -> here.links.ports().local(proc.id) == null);
     } finally {
       resumed.complete(null);
     }
@@ -217,7 +217,7 @@ class HandoverTest {
     released.countDown();
     Answers replies = ask();
     Question question = (Question) heard.receiveSeveralMessages(3).get(2);
-    ProcMessaging messaging = (ProcMessaging) shared.links.local(proc.id);
+    ProcMessaging messaging = (ProcMessaging) shared.links.ports().local(proc.id);
     CompletableFuture<Boolean> wasOwed = new CompletableFuture<>();
     Observed.onRead = () -> wasOwed.complete(messaging.owesReply(inbox.owner()));
 
@@ -276,7 +276,7 @@ class HandoverTest {
   }
 
   private FailureCause whyMissing(TestNode node, long incarnation) {
-    return node.links.port(new Target(inbox, incarnation)).whyClosed().orElse(null);
+    return node.links.ports().find(new Target(inbox, incarnation)).whyClosed().orElse(null);
   }
 
   /** Starts an actor that is busy until it is released, with two messages in its mailbox. */

@@ -160,7 +160,8 @@ class ResolvingTest {
   void aRendezvousOutlastsTheDeliveryTimeout() {
     try (TestNode hasty = new TestNode(TestNode.SHORT_TIMEOUT, SHORT_OUTAGE)) {
       NodeProc sender = hasty.proc(world + "[2]");
-      ProcMessaging messaging = (ProcMessaging) Links.get(hasty.kit.system()).local(sender.id);
+      ProcMessaging messaging =
+          (ProcMessaging) Links.get(hasty.kit.system()).ports().local(sender.id);
       ActorId member = sender.actor("member");
       messaging.newActor(member, Optional.empty(), Optional::empty);
 

@@ -134,7 +134,7 @@ class ReturnedMessagesTest {
   @Test
   @DisplayName("PA-14: the limit also holds while the agent handles some of the events")
   void theLimitHoldsWhileEventsAreHandled() {
-    ProcMessaging messaging = (ProcMessaging) node.links.local(proc.id);
+    ProcMessaging messaging = (ProcMessaging) node.links.ports().local(proc.id);
     CountDownLatch released = new CountDownLatch(1);
     holdUpTheAgent(released);
     for (int i = 0; i < WAITING_EVENTS; i++) {
@@ -202,7 +202,7 @@ class ReturnedMessagesTest {
 
   /** Sends a message to a missing actor, from one that has no listener. */
   private void returnToSender(String sender) {
-    ProcMessaging messaging = (ProcMessaging) node.links.local(proc.id);
+    ProcMessaging messaging = (ProcMessaging) node.links.ports().local(proc.id);
     messaging.newActor(proc.actor(sender), Optional.empty(), Optional::empty).send(nobody, "hello");
   }
 

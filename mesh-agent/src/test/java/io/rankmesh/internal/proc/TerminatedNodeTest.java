@@ -27,7 +27,10 @@ class TerminatedNodeTest {
     List<ReturnedMessage> returned = new ArrayList<>();
     node.close();
 
-    router.send(other, List.of(new Outgoing(envelope, new Target(port, 1), returned::add)));
+    router
+        .links()
+        .to(other)
+        .post(List.of(new Outgoing(envelope, new Target(port, 1), returned::add)));
 
     assertThat(returned).map(ReturnedMessage::cause).containsExactly(new SenderTerminated());
     assertThat(node.links.drain(Long.MAX_VALUE)).isDone();

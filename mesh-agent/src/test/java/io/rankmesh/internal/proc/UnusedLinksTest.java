@@ -37,7 +37,7 @@ class UnusedLinksTest {
     PortId slow = connect(busy.proc("train[1]"), released);
     PortId quick = connect(idle.proc("train[2]"), new CountDownLatch(0));
     PortId moved = PortId.parse("train[3].worker[0][0]");
-    here.links.handOver(moved.owner().owner(), 1);
+    here.links.ports().handOver(moved.owner().owner(), 1);
     client.send(slow, "blocks");
     CompletableFuture<?> waiting = client.deliver(slow, "waits");
     Waiting.get(client.deliver(quick, "first"));
@@ -48,7 +48,7 @@ class UnusedLinksTest {
     Waiting.get(waiting);
     Waiting.get(client.deliver(quick, "second"));
     Waiting.untilAsserted(() ->
-        assertThat(here.links.port(new Target(moved, 1)).whyClosed())
+        assertThat(here.links.ports().find(new Target(moved, 1)).whyClosed())
             .as("a planned stop is forgotten too")
             .containsInstanceOf(NoSuchName.class));
   }

@@ -27,7 +27,6 @@ import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CancellationException;
@@ -471,9 +470,9 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
         return;
       }
       OnReturned onReturned = new OnReturned(world.router().refs(), id);
-      List<Receipt> sent = cast.send(positions, caller, trace, replyTo, onReturned);
+      Receipt[] sent = cast.send(positions, caller, trace, replyTo, onReturned);
       for (int i = 0; i < positions.length; i++) {
-        receipts.lazySet(positions[i], sent.get(i));
+        receipts.lazySet(positions[i], sent[i]);
       }
       known.notAlive().forEach(rank -> losses.check(rank.id()));
     }

@@ -35,7 +35,7 @@ final class ProbeProc<M> implements LinkedProc {
     this.probe = kit.createTestProbe(messages);
     this.inbox =
         MailboxPort.plain(Router.get(kit.system()), this, actor.inbox(), messages, probe.ref());
-    Links.get(kit.system()).add(this);
+    Links.get(kit.system()).ports().add(this);
   }
 
   /** Returns the proc as a snapshot lists it. */

@@ -24,12 +24,12 @@ public interface InboundPort {
 
   /**
    * Takes an envelope. Called on the link's thread, in the order of its lane; must not block. The
-   * handler of the message must call {@link Inbox#begin} first.
+   * handler of the message must call {@link DeliveryCounter#begin} first.
    *
-   * @param number identifies the message for {@link Inbox#reject}
+   * @param number identifies the message for {@link DeliveryCounter#reject}
    * @return the reason if the port cannot accept the message
    */
-  Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox, long number);
+  Optional<FailureCause> receive(MessageEnvelope envelope, DeliveryCounter inbox, long number);
 
   /** Returns true if waiting messages will never be handled. A port does not open again. */
   default boolean isClosed() {
@@ -49,7 +49,8 @@ public interface InboundPort {
     }
 
     @Override
-    public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox, long number) {
+    public Optional<FailureCause> receive(
+        MessageEnvelope envelope, DeliveryCounter inbox, long number) {
       return whyClosed();
     }
 
@@ -65,7 +66,7 @@ public interface InboundPort {
   }
 
   /** Finds the ports of a node. */
-  interface Directory {
+  interface Finder {
     /** Returns the port, or a {@link Missing} one if it does not exist. */
     InboundPort find(Target target);
   }

@@ -148,7 +148,7 @@ final class Lanes {
   }
 
   /** Records that the other node has accepted a frame. */
-  void onAccepted(Batch batch) {
+  void onAccepted(FrameContent batch) {
     for (Outgoing message : batch.completed) {
       Lane lane = requireNonNull(message.lane);
       message.lane = null;
@@ -180,8 +180,8 @@ final class Lanes {
    *
    * @param room size of the frame, which only its first chunk may exceed
    */
-  Batch pack(long room) {
-    Batch batch = new Batch();
+  FrameContent pack(long room) {
+    FrameContent batch = new FrameContent();
     for (int left = turns.size(); left > 0; left--) {
       Lane lane = turns.element();
       int before = batch.chunks.size();
@@ -198,7 +198,7 @@ final class Lanes {
   }
 
   /** Adds chunks of a lane. Returns true if the next one does not fit. */
-  private boolean fill(Batch batch, Lane lane, long room) {
+  private boolean fill(FrameContent batch, Lane lane, long room) {
     while (!lane.awaitsGrant()) {
       long free = room - batch.wireBytes;
       if (lane.isGranted) {
@@ -298,7 +298,7 @@ final class Lanes {
         + (sender.equals(lastSender) ? 0 : sender.toString().length());
   }
 
-  private void addHead(Batch batch, Lane lane, long bytes) {
+  private void addHead(FrameContent batch, Lane lane, long bytes) {
     Outgoing message = lane.transfer().first();
     lane.transfer().number = ++lastNumber;
     Head head = head(lane.transfer());
@@ -343,7 +343,7 @@ final class Lanes {
     return target.port().toString().length() + target.lane().length() + NAME_BYTES;
   }
 
-  private void addFragment(Batch batch, Lane lane, long maxLength) {
+  private void addFragment(FrameContent batch, Lane lane, long maxLength) {
     Outgoing message = lane.transfer().first();
     byte[] array = message.array(lane.array);
     int length = (int) Math.min(maxLength, array.length - lane.offset);
@@ -364,7 +364,7 @@ final class Lanes {
     }
   }
 
-  private void complete(Batch batch, Lane lane) {
+  private void complete(FrameContent batch, Lane lane) {
     List<Outgoing> envelopes = lane.transfer().envelopes;
     queued -= envelopes.size();
     envelopes.forEach(message -> message.sent = true);

@@ -11,7 +11,7 @@ import io.rankmesh.internal.link.core.Chunk.Head;
 import io.rankmesh.internal.link.core.Chunk.Name;
 import io.rankmesh.internal.link.core.Chunk.PayloadType;
 import io.rankmesh.internal.link.core.Chunk.Whole;
-import io.rankmesh.internal.link.core.Inbox.Inboxes;
+import io.rankmesh.internal.link.core.DeliveryCounter.DeliveryCounters;
 import io.rankmesh.internal.link.core.LinkAck.Reject;
 import io.rankmesh.internal.link.core.ReassemblyMemory.Reservation;
 import io.rankmesh.protocol.routing.MessageBody;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReceiveBuffer {
   private final Receiver.Node node;
-  private final Inboxes inboxes;
+  private final DeliveryCounters inboxes;
   private final Rejects rejects;
   private final Runnable wake;
   private final PayloadType[] types = new PayloadType[TypeNumbers.TABLE];
@@ -55,7 +55,7 @@ final class ReceiveBuffer {
     private final PayloadType type;
     private final @Nullable ActorId from = sender;
     private final @Nullable Headers itsHeaders = headers;
-    private final Inbox first;
+    private final DeliveryCounter first;
     private int delivered; // the number of envelopes passed to their ports
     private @Nullable Payload payload; // null after deserialization
     private @Nullable CompletableFuture<Read> reading;
@@ -104,7 +104,7 @@ final class ReceiveBuffer {
    *
    * @param wake called on any thread when {@link #deliver} or an ack has become possible
    */
-  ReceiveBuffer(Receiver.Node node, Inboxes inboxes, Rejects rejects, Runnable wake) {
+  ReceiveBuffer(Receiver.Node node, DeliveryCounters inboxes, Rejects rejects, Runnable wake) {
     this.node = node;
     this.inboxes = inboxes;
     this.rejects = rejects;
@@ -205,7 +205,7 @@ final class ReceiveBuffer {
         return false;
       }
       int destination = destinations.get(message.delivered);
-      Inbox inbox = current(inboxes.of(destination));
+      DeliveryCounter inbox = current(inboxes.of(destination));
       Optional<FailureCause> why = inbox.port.whyClosed();
       if (why.isEmpty() && !isRead(message, inbox.port)) {
         return false;
@@ -224,7 +224,7 @@ final class ReceiveBuffer {
    * another.
    */
   @SuppressWarnings("ReferenceEquality") // asks whether the lookup has found another port
-  private Inbox current(Inbox inbox) {
+  private DeliveryCounter current(DeliveryCounter inbox) {
     InboundPort port = inbox.port.isClosed() ? node.ports().find(inbox.target) : inbox.port;
     return port == inbox.port ? inbox : inboxes.replace(inbox, port);
   }
@@ -245,7 +245,7 @@ final class ReceiveBuffer {
     return message.reading.isDone();
   }
 
-  private Optional<FailureCause> hand(Incoming message, Inbox inbox) {
+  private Optional<FailureCause> hand(Incoming message, DeliveryCounter inbox) {
     Read read = requireNonNull(message.reading).join();
     if (read.failure().isPresent()) {
       return read.failure();

@@ -1,8 +1,8 @@
 package io.rankmesh.internal.link.core;
 
 import io.rankmesh.actor.FailureCause;
-import io.rankmesh.internal.link.core.InboundPort.Directory;
-import io.rankmesh.internal.link.core.Inbox.Inboxes;
+import io.rankmesh.internal.link.core.DeliveryCounter.DeliveryCounters;
+import io.rankmesh.internal.link.core.InboundPort.Finder;
 import io.rankmesh.internal.link.core.LinkAck.EchoState;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A receiver that is not {@link #isBusy busy} may be discarded two echo TTLs after the last
  * frame or ack.
  *
- * <p>Times are values of {@link System#nanoTime}, also in calls to an {@link Inbox}. Not
+ * <p>Times are values of {@link System#nanoTime}, also in calls to an {@link DeliveryCounter}. Not
  * thread-safe.
  */
 public final class Receiver {
@@ -28,7 +28,7 @@ public final class Receiver {
   private long accepted;
   private long lostIn;
   private ReceivedEcho echo;
-  private Inboxes inboxes;
+  private DeliveryCounters inboxes;
   private Rejects rejects;
   private ReceiveBuffer buffer;
   private boolean sealed;
@@ -52,7 +52,7 @@ public final class Receiver {
    * @param readers deserializes large messages
    */
   public record Node(
-      long uid, LinkSettings limits, Directory ports, ReassemblyMemory memory, Executor readers) {}
+      long uid, LinkSettings limits, Finder ports, ReassemblyMemory memory, Executor readers) {}
 
   /**
    * Creates a receiver that has received nothing.
@@ -115,7 +115,7 @@ public final class Receiver {
     sealed = exit.isPresent();
     echo = new ReceivedEcho(limits.echoTtl());
     rejects = new Rejects();
-    inboxes = new Inboxes(echo, rejects, wake);
+    inboxes = new DeliveryCounters(echo, rejects, wake);
     buffer = new ReceiveBuffer(node, inboxes, rejects, wake);
     ackNumberBefore = ackNumber;
     isAckDue = newEpoch > 0;

@@ -93,8 +93,8 @@ final class SendBuffer {
   }
 
   /** Returns the content of the next frame, or null if nothing may be sent now. */
-  @Nullable Batch send(long now) {
-    Batch batch = window.send(lanes, now);
+  @Nullable FrameContent send(long now) {
+    FrameContent batch = window.send(lanes, now);
     if (batch != null) {
       outcomes.frames++;
       outcomes.bytes += batch.payloadBytes;
@@ -116,7 +116,7 @@ final class SendBuffer {
     return accepts || awaitedGrant || waiting < before;
   }
 
-  private void onAccepted(Batch batch) {
+  private void onAccepted(FrameContent batch) {
     lanes.onAccepted(batch);
     batch.completed.forEach(
         message -> message.destination().waiting.put(message.transfer().number, message));

@@ -133,7 +133,7 @@ public final class Sender {
     boolean wasIdle = window.isEmpty();
     // Keep only one frame in flight until the other node has responded, so that few messages risk
     // an unknown outcome.
-    Batch batch = isAcknowledged || wasIdle ? buffer.send(now) : null;
+    FrameContent batch = isAcknowledged || wasIdle ? buffer.send(now) : null;
     if (batch != null) {
       if (wasIdle) {
         movedAt = now;

@@ -30,8 +30,9 @@ final class Window {
   private static final int MAX_TO_INITIAL = 8;
 
   private final LinkSettings limits;
-  private final Deque<Batch> inFlight = new ArrayDeque<>();
-  private final Deque<Batch> lost = new ArrayDeque<>(); // to be sent again, after those in flight
+  private final Deque<FrameContent> inFlight = new ArrayDeque<>();
+  private final Deque<FrameContent> lost =
+      new ArrayDeque<>(); // to be sent again, after those in flight
   private long size;
   private long used;
   private long sinceAckRequest;
@@ -70,12 +71,12 @@ final class Window {
   }
 
   /** Returns the content of the next frame, or null if the window is full or nothing is ready. */
-  @Nullable Batch send(Lanes lanes, long now) {
+  @Nullable FrameContent send(Lanes lanes, long now) {
     if (!inFlight.isEmpty() && (used >= size || inFlight.size() >= MAX_FRAMES)) {
       wasFull |= used >= size;
       return null;
     }
-    Batch batch =
+    FrameContent batch =
         lost.isEmpty() ? lanes.pack(Math.min(limits.frameBytes(), size / PARTS)) : lost.remove();
     if (batch.isEmpty()) {
       return null;
@@ -92,8 +93,8 @@ final class Window {
   /**
    * Removes the frames that an ack accepts, and schedules the others again if it reports a loss.
    */
-  void onAck(LinkAck ack, Consumer<Batch> onAccepted, long now) {
-    Batch last = null;
+  void onAck(LinkAck ack, Consumer<FrameContent> onAccepted, long now) {
+    FrameContent last = null;
     while (accepted < ack.accepted()) {
       accepted++;
       if (inFlight.isEmpty()) {

@@ -25,9 +25,9 @@
  * <p>The envelopes of a cast to one node share a header and a payload. Each envelope has its own
  * outcome.
  *
- * <p>Five rules make each outcome final:
+ * <p>Five invariants make each outcome final:
  *
- * <ul>
+ * <ol>
  *   <li><b>Echo.</b> The sender echoes the timestamp of the latest {@link
  *       io.rankmesh.internal.link.core.LinkAck}, as TCP does. Handling may begin only while the
  *       receiver has a valid echo. An echo is valid for {@code echo-ttl} from the time at which the
@@ -44,7 +44,7 @@
  *   <li><b>Final ack.</b> A node that exits seals all epochs, and repeats its last ack until the
  *       sender answers with a FIN. A message that this ack does not report as begun is certainly
  *       undelivered. So is each message of an epoch in which the sender has sent no echo.
- * </ul>
+ * </ol>
  */
 @InternalApi
 package io.rankmesh.internal.link.core;

@@ -1,26 +1,25 @@
 package io.rankmesh.internal.proc.addressing;
 
-import static java.util.Objects.requireNonNull;
-
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.FailureCause.ProcLost;
-import io.rankmesh.actor.FailureCause.TimedOut;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.NodeLost;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.messaging.Directory;
+import io.rankmesh.internal.messaging.Directory.Location;
 import io.rankmesh.internal.messaging.MailboxPort;
 import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.internal.messaging.SendQueue;
 import io.rankmesh.internal.proc.ProcAgentCommand;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.protocol.ReturnedMessage;
 import io.rankmesh.internal.settings.MeshProps;
 import io.rankmesh.internal.settings.Settings;
-import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
@@ -28,6 +27,7 @@ import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.PortId;
@@ -35,29 +35,27 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Collections;
-import java.util.Deque;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Sends the messages of one proc to the addresses in its {@link AddressTable}. A message whose
- * address is unknown waits here until the control plane has resolved it. Later messages to the same
- * proc wait behind it.
+ * The {@link Directory} for the messages that one proc sends by name. A proc whose address is not
+ * in the {@link AddressTable} is coming back, so its messages wait in the outbox until the control
+ * plane has resolved it.
  *
- * <p>Thread-safe: one lock guards all state. Messages are sent and returned outside the lock,
- * because that may run their listeners. Only the proc's agent calls the public methods, which
- * release waiting messages.
+ * <p>Thread-safe: one lock guards all state. The outbox is called outside the lock, because it
+ * calls back. Only the proc's agent calls the methods that release waiting messages.
  */
-public final class AddressBook {
+public final class AddressBook implements Directory {
   private static final PortId CONTROL_PLANE = WorldId.SYSTEM.proc(0).actor("root", 0).inbox();
 
-  /** Maximum number of messages to one proc that the agent sends before it does its other work. */
-  private static final int MAX_BATCH = 1000;
+  private static final Location UNKNOWN = new Location.ComingBack(/* hasHost= */ false);
 
   private final ActorSystem<?> system;
   private final ProcSetup setup;
@@ -68,22 +66,14 @@ public final class AddressBook {
   private final ActorRef<ProcAgentCommand> commands;
   private final Duration lookupTimeout; // outlasts an outage of the control plane
   private final AddressTable table = new AddressTable();
-  private final Map<ProcId, Deque<Waiting>> queues = new LinkedHashMap<>();
+
+  /** The procs whose addresses were requested for waiting messages. */
+  private final Set<ProcId> awaited = new LinkedHashSet<>();
+
   private ActorRef<SystemMessage> controlPlane;
   private boolean isConfigured;
-  private boolean isClosed;
+  private volatile boolean isClosed;
   private boolean isRetryScheduled;
-
-  /** Passes a message on: to a node, to a port on this one, or back to its sender. */
-  private interface Route {
-    void send(Outgoing message);
-
-    static Route back(FailureCause why) {
-      return message -> message.returned(why);
-    }
-  }
-
-  private record Waiting(Outgoing message, long sinceNanos) {}
 
   AddressBook(
       ActorSystem<?> system,
@@ -107,7 +97,7 @@ public final class AddressBook {
 
   /** Returns the incarnation of a proc on this node, otherwise {@link Target#ANY_INCARNATION}. */
   long localIncarnation(ProcId proc) {
-    LinkedProc here = links.local(proc);
+    LinkedProc here = links.ports().local(proc);
     return here == null ? Target.ANY_INCARNATION : here.incarnation().number();
   }
 
@@ -125,67 +115,64 @@ public final class AddressBook {
 
   /** Sends a message by name. */
   void send(Outgoing message) {
-    Optional<Route> route = locateUnlessQueued(message);
-    if (route.isEmpty() && router.admit(message)) {
-      route = locateOrEnqueue(message);
-    }
-    route.ifPresent(to -> to.send(message));
-  }
-
-  private synchronized Optional<Route> locateUnlessQueued(Outgoing message) {
-    return queues.containsKey(procOf(message)) ? Optional.empty() : locate(message);
-  }
-
-  private synchronized Optional<Route> locateOrEnqueue(Outgoing message) {
-    Optional<Route> route = locateUnlessQueued(message);
-    if (route.isEmpty()) {
-      ProcId to = procOf(message);
-      Deque<Waiting> queue = queues.computeIfAbsent(to, first -> new ArrayDeque<>());
-      queue.add(new Waiting(message, AwakeClock.nanos()));
-      if (queue.size() == 1) {
-        resolve(to);
-        scheduleRetry();
-      }
-    }
-    return route;
-  }
-
-  private synchronized Optional<Route> locate(Outgoing message) {
-    if (isClosed) { // a thread can outlive its proc, and must not reach a later world's procs
-      return Optional.of(Route.back(new NoSuchName(setup.proc())));
-    }
     PortId port = message.target().port();
-    ProcId to = procOf(message);
-    if (to.equals(CONTROL_PLANE.owner().owner())) {
-      return Optional.of(
-          port.equals(CONTROL_PLANE) ? toControlPlane() : Route.back(new NoSuchName(port.owner())));
+    ProcId to = port.owner().owner();
+    if (to.equals(CONTROL_PLANE.owner().owner()) && !isClosed) {
+      (port.equals(CONTROL_PLANE)
+              ? controlPlanePort().receive(message)
+              : Optional.<FailureCause>of(new NoSuchName(port.owner())))
+          .ifPresent(message::returned);
+      return;
     }
-    LinkedProc here = links.local(to);
-    if (here != null || message.envelope().body().payload().isEmpty()) {
-      // If the receiver has terminated since the send, keep its incarnation number. That determines
-      // the reason with which the message is returned.
-      long incarnation =
-          here == null ? message.target().incarnation() : here.incarnation().number();
-      return Optional.of(toNode(links.self(), incarnation));
+    // If a local receiver has terminated since the send, its incarnation determines the cause.
+    long local =
+        message.envelope().body().payload().isEmpty()
+            ? message.target().incarnation()
+            : Target.ANY_INCARNATION;
+    Location location = locate(to, local);
+    router.outbox().post(this, location, message);
+    if (location.equals(UNKNOWN)) {
+      await(to);
     }
-    return address(to)
+  }
+
+  private synchronized MailboxPort controlPlanePort() {
+    return MailboxPort.plain(router, self, CONTROL_PLANE, SystemMessage.class, controlPlane);
+  }
+
+  @Override
+  public Location locate(ActorId member) {
+    return locate(member.owner(), Target.ANY_INCARNATION);
+  }
+
+  private synchronized Location locate(ProcId proc, long localIncarnation) {
+    if (isClosed) { // a thread can outlive its proc, and must not reach a later world's procs
+      return new Location.Gone(new NoSuchName(setup.proc()));
+    }
+    return awaited.contains(proc) ? UNKNOWN : find(proc, localIncarnation);
+  }
+
+  private Location find(ProcId proc, long localIncarnation) {
+    long here =
+        localIncarnation == Target.ANY_INCARNATION ? localIncarnation(proc) : localIncarnation;
+    if (here != Target.ANY_INCARNATION) {
+      return running(links.self(), here);
+    }
+    return address(proc)
         .map(known ->
-            toNode(
+            running(
                 known.node(),
-                known.incarnation().map(Incarnation::number).orElse(Target.ANY_INCARNATION)));
+                known.incarnation().map(Incarnation::number).orElse(Target.ANY_INCARNATION)))
+        .orElse(UNKNOWN);
   }
 
-  private Route toNode(String node, long incarnation) {
-    return message -> {
-      message.bind(incarnation);
-      router.send(node, List.of(message));
-    };
+  private static Location running(String node, long incarnation) {
+    return new Location.Running(node, incarnation, /* isReachable= */ true, Location.Restart.NEVER);
   }
 
-  private Route toControlPlane() {
-    MailboxPort port =
-        MailboxPort.plain(router, self, CONTROL_PLANE, SystemMessage.class, controlPlane);
-    return message -> router.sendHere(message, port);
+  @Override
+  public Optional<Duration> patience() {
+    return Optional.of(lookupTimeout);
   }
 
   private synchronized Optional<AddressTable.Entry> address(ProcId proc) {
@@ -197,56 +184,32 @@ public final class AddressBook {
     return address(proc).isPresent();
   }
 
-  private static ProcId procOf(Outgoing message) {
-    return message.target().port().owner().owner();
-  }
-
-  /** Sends the waiting messages whose route is known now. */
-  public void flush() {
-    awaited().forEach(to -> flush(to, waiting -> Optional.empty()));
-  }
-
-  private synchronized List<ProcId> awaited() {
-    return List.copyOf(queues.keySet());
-  }
-
-  /**
-   * Sends the messages that wait for a proc, in order, until one has no route yet. A message leaves
-   * the queue only after it was sent, so that no later one of its sender can overtake it.
-   *
-   * @param giveUp gives the reason for returning a message without a route, or empty to let it wait
-   */
-  private void flush(ProcId to, Function<Waiting, Optional<FailureCause>> giveUp) {
-    Optional<Waiting> next = first(to);
-    for (int sent = 0; next.isPresent(); sent++) {
-      Waiting waiting = next.get();
-      Optional<Route> route = locate(waiting.message());
-      if (route.isPresent() && sent >= MAX_BATCH && !isClosed()) {
-        commands.tell(new ProcAgentCommand.RouteMessages());
-        return;
-      }
-      route = route.or(() -> giveUp.apply(waiting).map(Route::back));
-      if (route.isEmpty()) {
-        return;
-      }
-      route.get().send(waiting.message());
-      next = removeFirst(to);
+  /** Requests an address for waiting messages, unless that is done or needless. */
+  private synchronized void await(ProcId to) {
+    if (!isClosed && find(to, Target.ANY_INCARNATION).equals(UNKNOWN) && awaited.add(to)) {
+      resolve(to);
+      scheduleRetry();
     }
   }
 
-  private synchronized Optional<Waiting> first(ProcId to) {
-    return Optional.ofNullable(queues.get(to)).map(Deque::element);
+  @Override
+  public void refresh() {
+    queues().filter(SendQueue::isBehind).forEach(queue -> await(queue.member().owner()));
   }
 
-  /** Removes the first message and returns the next one. Removes the queue when it is empty. */
-  private synchronized Optional<Waiting> removeFirst(ProcId to) {
-    requireNonNull(queues.get(to)).remove();
-    queues.computeIfPresent(to, (same, queue) -> queue.isEmpty() ? null : queue);
-    return first(to);
+  private Stream<SendQueue> queues() {
+    return router.outbox().busyQueues(this).stream();
   }
 
-  private synchronized boolean isClosed() {
-    return isClosed;
+  /** Sends the waiting messages whose addresses are known now. */
+  private void flush() {
+    boolean isAnyFound;
+    synchronized (this) {
+      isAnyFound = awaited.removeIf(to -> !find(to, Target.ANY_INCARNATION).equals(UNKNOWN));
+    }
+    if (isAnyFound) {
+      queues().forEach(SendQueue::tick);
+    }
   }
 
   private synchronized void scheduleRetry() {
@@ -261,22 +224,14 @@ public final class AddressBook {
     }
   }
 
-  /** Returns timed-out messages to their senders, and requests the missing addresses again. */
+  /** Requests the addresses again for which messages still wait. */
   public void retry() {
-    long now = AwakeClock.nanos();
-    Optional<FailureCause> timedOut = Optional.of(new TimedOut(lookupTimeout));
-    for (ProcId to : awaited()) {
-      flush(
-          to,
-          waiting -> timedOut.filter(any -> now - waiting.sinceNanos() >= lookupTimeout.toNanos()));
-    }
+    flush();
     synchronized (this) {
       isRetryScheduled = false;
-      awaited().forEach(this::resolve);
-      if (!queues.isEmpty()) {
-        scheduleRetry();
-      }
+      awaited.clear();
     }
+    refresh();
   }
 
   /**
@@ -290,7 +245,9 @@ public final class AddressBook {
       isConfigured = true;
     }
     flush();
-    awaited().forEach(this::resolve);
+    synchronized (this) {
+      awaited.forEach(this::resolve);
+    }
   }
 
   /**
@@ -336,17 +293,17 @@ public final class AddressBook {
     }
   }
 
-  /**
-   * Returns the waiting messages for a missing proc to their senders. Messages that were sent after
-   * this answer arrived keep waiting, and the address is requested again for them.
-   */
+  /** A message that is sent after this answer waits, and its address is requested again. */
   private void onNoSuchProc(NoSuchProc missing) {
-    long now = AwakeClock.nanos();
-    remove(missing.proc(), Optional.empty());
-    flush(
-        missing.proc(),
-        waiting -> Optional.of(missing.reason()).filter(any -> now - waiting.sinceNanos() >= 0));
-    first(missing.proc()).ifPresent(later -> resolve(missing.proc()));
+    synchronized (this) {
+      table.remove(missing.proc());
+      awaited.remove(missing.proc());
+    }
+    returnWaiting(missing.proc()::equals, missing.reason());
+  }
+
+  private void returnWaiting(Predicate<ProcId> procs, FailureCause why) {
+    queues().filter(it -> procs.test(it.member().owner())).forEach(it -> it.returnWaiting(why));
   }
 
   /** Removes the addresses of a proc or world. Returns the lost proc's former address, if any. */
@@ -391,8 +348,8 @@ public final class AddressBook {
   }
 
   /** Returns true while messages wait for the addresses of their destinations. */
-  public synchronized boolean isBuffering() {
-    return !queues.isEmpty();
+  public boolean isBuffering() {
+    return queues().anyMatch(SendQueue::isBehind);
   }
 
   /**
@@ -400,9 +357,7 @@ public final class AddressBook {
    * their senders.
    */
   void close() {
-    synchronized (this) {
-      isClosed = true;
-    }
-    flush();
+    returnWaiting(_ -> true, new NoSuchName(setup.proc())); // before a tick does so, too late
+    isClosed = true;
   }
 }

@@ -120,7 +120,7 @@ public final class ProcMessaging implements LinkedProc {
     open(name.inbox(), ProcMessage.class, agent);
     awaitsSpawns = setup.isPlannedRestart();
 
-    links.add(this);
+    links.ports().add(this);
   }
 
   public AddressBook addresses() {
@@ -364,7 +364,7 @@ public final class ProcMessaging implements LinkedProc {
     members.values().forEach(Rendezvous::end);
     owners.clear();
     ports.keySet().forEach(this::close);
-    links.remove(this); // last, so that the listeners get what the ports have returned
+    links.ports().remove(this); // last, so that the listeners get what the ports have returned
   }
 
   @Override
@@ -412,7 +412,7 @@ public final class ProcMessaging implements LinkedProc {
   }
 
   private void returned(ReturnedMessage message) {
-    if (links.local(id()) != this) {
+    if (links.ports().local(id()) != this) {
       // This proc is gone, and its successor must not get the message.
       links.lost(message);
       return;

@@ -74,7 +74,7 @@ public final class Handover {
   void begin(HandOver request) {
     ProcLost why = new ProcHealth.Restarting().loss(setup.proc());
     reason = Optional.of(why);
-    Links.get(context.getSystem()).handOver(setup.proc(), setup.incarnation().number());
+    Links.get(context.getSystem()).ports().handOver(setup.proc(), setup.incarnation().number());
     isWaiting = true;
     begunAt = setup.awakeTime();
     leaveGracePeriod = request.leaveGracePeriod();
@@ -201,6 +201,6 @@ public final class Handover {
     if (!context.getSelf().path().name().startsWith(ProcAddress.JVM_AGENT)) {
       return CompletableFuture.completedFuture(Done.getInstance());
     }
-    return Links.get(context.getSystem()).closeAfterLast(setup.proc(), reason.get());
+    return Links.get(context.getSystem()).exit().closeAfterLast(setup.proc(), reason.get());
   }
 }

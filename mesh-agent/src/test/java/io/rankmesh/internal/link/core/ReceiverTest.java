@@ -104,7 +104,7 @@ class ReceiverTest {
   void aHigherEpochSealsThePreviousOne() {
     link.box(1);
     link.receiver.onFrame(frame(link.now, 1, chunk(1)), link.now);
-    Inbox before = link.box(1).inboxes.get(0);
+    DeliveryCounter before = link.box(1).inboxes.get(0);
     Frame next = new Frame(1, 2, 2, link.now, 0, 0, 1, 1, false, List.of(NAME, chunk(1)));
     link.receiver.onFrame(next, link.now);
     link.receiver.onFrame(frame(link.now, 2, chunk(2)), link.now);

@@ -3,7 +3,7 @@ package io.rankmesh.internal.link.core;
 import io.rankmesh.actor.FailureCause.NoSuchName;
 import io.rankmesh.actor.FailureCause.ProcLost;
 import io.rankmesh.actor.FailureCause.StaleIncarnation;
-import io.rankmesh.internal.link.core.InboundPort.Directory;
+import io.rankmesh.internal.link.core.InboundPort.Finder;
 import io.rankmesh.internal.link.core.Machine.Kind;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;
@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.function.BiConsumer;
 
 /** A process with the receiving ends of links, one for each process that sends, and its ports. */
-final class ReceivingNode implements Directory {
+final class ReceivingNode implements Finder {
   static final int STALE = 9; // the port whose second incarnation has begun
   static final ProcLost EXIT = new ProcLost(ProcId.parse("w[0]"), "was stopped");
   private static final long MILLI = 1_000_000;

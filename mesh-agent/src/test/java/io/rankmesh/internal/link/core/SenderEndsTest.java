@@ -485,7 +485,7 @@ class SenderEndsTest {
     link.box(1);
     link.post(1, 1);
     link.exchange();
-    Inbox old = link.box(1).inboxes.get(0);
+    DeliveryCounter old = link.box(1).inboxes.get(0);
     link.pass(1500);
     link.post(2, 1);
     long posted = link.now;

@@ -25,7 +25,7 @@ final class SimulatedPort implements InboundPort {
   private boolean refuses;
   private double busyness;
 
-  private record Waiting(int id, Inbox inbox, long number) {}
+  private record Waiting(int id, DeliveryCounter inbox, long number) {}
 
   /**
    * An actor that does nothing.
@@ -45,7 +45,8 @@ final class SimulatedPort implements InboundPort {
   }
 
   @Override
-  public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox, long number) {
+  public Optional<FailureCause> receive(
+      MessageEnvelope envelope, DeliveryCounter inbox, long number) {
     int id = ledger.idOf(envelope);
     if (id % 26 == 5) {
       return Optional.of(new CannotDeserialize("13"));

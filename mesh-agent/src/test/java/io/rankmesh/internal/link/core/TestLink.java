@@ -2,7 +2,7 @@ package io.rankmesh.internal.link.core;
 
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.NoSuchName;
-import io.rankmesh.internal.link.core.InboundPort.Directory;
+import io.rankmesh.internal.link.core.InboundPort.Finder;
 import io.rankmesh.internal.link.core.LinkAck.EchoState;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /** Both ends of a link with a common clock. The test decides what arrives. */
-final class TestLink implements Directory {
+final class TestLink implements Finder {
   static final long MILLI = 1_000_000;
   static final long SENDER = 1;
   static final long RECEIVER = 2;
@@ -48,7 +48,7 @@ final class TestLink implements Directory {
 
     final List<Integer> messages = new ArrayList<>();
     final List<MessageEnvelope> envelopes = new ArrayList<>();
-    final List<Inbox> inboxes = new ArrayList<>();
+    final List<DeliveryCounter> inboxes = new ArrayList<>();
     boolean closed;
     Optional<FailureCause> rejects = Optional.empty();
 
@@ -58,7 +58,8 @@ final class TestLink implements Directory {
     }
 
     @Override
-    public Optional<FailureCause> receive(MessageEnvelope envelope, Inbox inbox, long number) {
+    public Optional<FailureCause> receive(
+        MessageEnvelope envelope, DeliveryCounter inbox, long number) {
       if (rejects.isEmpty()) {
         messages.add(numberOf(envelope));
         envelopes.add(envelope);

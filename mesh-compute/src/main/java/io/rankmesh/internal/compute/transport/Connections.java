@@ -100,7 +100,7 @@ public final class Connections implements Extension {
 
   /** Keeps the port and the connections open while a proc runs on this node. */
   public void keepOpenFor(ProcId proc) {
-    keepOpenFor(proc, () -> links.local(proc) != null);
+    keepOpenFor(proc, () -> links.ports().local(proc) != null);
   }
 
   /** Adds a receiver, and returns its id, which is unique in the mesh. */

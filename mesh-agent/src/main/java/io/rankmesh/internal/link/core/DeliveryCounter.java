@@ -17,13 +17,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * The receiver's state of a destination in one epoch. An actor must call {@link #begin} before it
  * handles each message. The non-public methods are reserved for the receiver's thread.
  */
-public final class Inbox {
+public final class DeliveryCounter {
   private static final long SEALED = Long.MIN_VALUE;
   private static final VarHandle BEGUN;
 
   static {
     try {
-      BEGUN = MethodHandles.lookup().findVarHandle(Inbox.class, "begun", long.class);
+      BEGUN = MethodHandles.lookup().findVarHandle(DeliveryCounter.class, "begun", long.class);
     } catch (ReflectiveOperationException e) {
       throw new ExceptionInInitializerError(e);
     }
@@ -49,7 +49,7 @@ public final class Inbox {
 
   private boolean active;
 
-  Inbox(
+  DeliveryCounter(
       int number,
       Target target,
       InboundPort port,
@@ -198,12 +198,12 @@ public final class Inbox {
   }
 
   /** The destinations of an epoch by number, as the receiver sees them. */
-  static final class Inboxes {
+  static final class DeliveryCounters {
     private final ReceivedEcho echo;
     private final Runnable wake;
     private final Rejects rejects;
-    private final List<Inbox> active = new ArrayList<>();
-    private final Map<Integer, Inbox> places = new HashMap<>();
+    private final List<DeliveryCounter> active = new ArrayList<>();
+    private final Map<Integer, DeliveryCounter> places = new HashMap<>();
     private long confirmed = Long.MIN_VALUE;
 
     /**
@@ -212,7 +212,7 @@ public final class Inbox {
      * @param wake called on any thread when an actor starts to handle a message that the sender
      *     waits for
      */
-    Inboxes(ReceivedEcho echo, Rejects rejects, Runnable wake) {
+    DeliveryCounters(ReceivedEcho echo, Rejects rejects, Runnable wake) {
       this.rejects = rejects;
       this.wake = wake;
       this.echo = echo;
@@ -220,10 +220,12 @@ public final class Inbox {
 
     /** Assigns a number to a port. */
     void put(int number, Target target, InboundPort port) {
-      places.put(Destinations.place(number), new Inbox(number, target, port, echo, rejects, wake));
+      places.put(
+          Destinations.place(number),
+          new DeliveryCounter(number, target, port, echo, rejects, wake));
     }
 
-    Inbox of(int number) {
+    DeliveryCounter of(int number) {
       return requireNonNull(places.get(Destinations.place(number)));
     }
 
@@ -231,10 +233,10 @@ public final class Inbox {
      * Replaces an inbox whose port has closed, because a new actor has its name. The new inbox
      * continues the count, so its progress must be reported after that of the old one.
      */
-    Inbox replace(Inbox closed, InboundPort port) {
+    DeliveryCounter replace(DeliveryCounter closed, InboundPort port) {
       closed.seal();
       put(closed.number, closed.target, port);
-      Inbox next = of(closed.number);
+      DeliveryCounter next = of(closed.number);
       next.taken = closed.taken;
       next.begun = closed.taken;
       next.reported = closed.taken;
@@ -242,7 +244,7 @@ public final class Inbox {
     }
 
     /** Counts a message that was passed to the inbox's port, and marks the inbox as active. */
-    void taken(Inbox inbox) {
+    void taken(DeliveryCounter inbox) {
       inbox.taken();
       if (inbox.activate()) {
         active.add(inbox);
@@ -272,7 +274,7 @@ public final class Inbox {
      * @param onlyAwaited whether to consider only inboxes with a message that the sender waits for
      */
     boolean hasNewProgress(boolean onlyAwaited) {
-      for (Inbox inbox : active) {
+      for (DeliveryCounter inbox : active) {
         if ((!onlyAwaited || inbox.reported < inbox.awaited) && inbox.hasNewProgress()) {
           return true;
         }
@@ -281,7 +283,7 @@ public final class Inbox {
     }
 
     void collectRejects() {
-      active.forEach(Inbox::collectRejects);
+      active.forEach(DeliveryCounter::collectRejects);
     }
 
     /**
@@ -290,7 +292,7 @@ public final class Inbox {
     List<LinkAck.Progress> report(long ackNumber) {
       active.removeIf(inbox -> inbox.deactivate(confirmed));
       List<LinkAck.Progress> progress = new ArrayList<>();
-      for (Inbox inbox : active) {
+      for (DeliveryCounter inbox : active) {
         if (inbox.mustReport(confirmed)) {
           progress.add(inbox.report(ackNumber));
         }
@@ -301,7 +303,7 @@ public final class Inbox {
     /** Revokes the echo, so that actors handle no further messages of this epoch. */
     void seal() {
       echo.revoke();
-      active.forEach(Inbox::seal);
+      active.forEach(DeliveryCounter::seal);
     }
   }
 }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The content of one frame, which the sender keeps until the frame is acknowledged. */
-final class Batch {
+final class FrameContent {
   final List<Chunk> chunks = new ArrayList<>();
 
   /** The messages whose last byte is in this frame. */

@@ -2,17 +2,18 @@ package io.rankmesh.internal.link.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.internal.link.core.Inbox.Inboxes;
+import io.rankmesh.internal.link.core.DeliveryCounter.DeliveryCounters;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-class InboxTest {
+class DeliveryCounterTest {
   private final ReceivedEcho echo = new ReceivedEcho(100);
   private final TestLink.Box box = new TestLink.Box();
-  private final Inbox inbox = new Inbox(7, TestLink.target(7), box, echo, new Rejects(), () -> {});
+  private final DeliveryCounter inbox =
+      new DeliveryCounter(7, TestLink.target(7), box, echo, new Rejects(), () -> {});
 
   private void take(int count) {
     for (int i = 0; i < count; i++) {
@@ -30,7 +31,8 @@ class InboxTest {
 
     ReceivedEcho valid = new ReceivedEcho(100);
     valid.renew(0);
-    Inbox other = new Inbox(7, TestLink.target(7), box, valid, new Rejects(), () -> {});
+    DeliveryCounter other =
+        new DeliveryCounter(7, TestLink.target(7), box, valid, new Rejects(), () -> {});
     assertThat(other.begin(99)).isTrue();
     assertThat(other.begin(100)).isFalse();
     assertThat(other.begin(99)).isFalse();
@@ -87,9 +89,9 @@ class InboxTest {
     for (int round = 0; round < 300; round++) {
       ReceivedEcho valid = new ReceivedEcho(100);
       valid.renew(0);
-      Inboxes inboxes = new Inboxes(valid, new Rejects(), () -> {});
+      DeliveryCounters inboxes = new DeliveryCounters(valid, new Rejects(), () -> {});
       inboxes.put(0, TestLink.target(0), box);
-      Inbox raced = inboxes.of(0);
+      DeliveryCounter raced = inboxes.of(0);
       inboxes.taken(raced);
       AtomicLong begun = new AtomicLong();
       CountDownLatch started = new CountDownLatch(1);
