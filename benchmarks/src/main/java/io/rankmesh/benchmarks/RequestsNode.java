@@ -13,6 +13,7 @@ import io.rankmesh.ActorMesh;
 import io.rankmesh.Ask;
 import io.rankmesh.Gathered;
 import io.rankmesh.Mesh;
+import io.rankmesh.service.ServiceSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,6 +25,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
@@ -35,9 +37,15 @@ import java.util.stream.IntStream;
 public final class RequestsNode {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final long TURN_NANOS = Duration.ofSeconds(1).toNanos();
-  private static final int WARM_UP_ROUNDS = 8;
+  private static final int WARM_UP_ROUNDS = 6;
   private static final int ROUNDS = 5;
   private static final String TEXT = "x".repeat(100);
+  private static final float[] VECTOR = new float[768];
+  private static final byte[] BLOB = new byte[100_000];
+  private static final List<Hit> HITS =
+      IntStream.range(0, 100)
+          .mapToObj(i -> new Hit(1_000_003L * i, "document-" + 7919 * i, 1f / (i + 1)))
+          .toList();
 
   static String settings(String port, String seedPort, String nodes) {
     return """
@@ -62,7 +70,19 @@ public final class RequestsNode {
 
   interface Cbor {}
 
-  record Get(int id, String text, ActorRef<Got> replyTo) implements Cbor {}
+  sealed interface Request extends Cbor {}
+
+  record Get(int id, String text, ActorRef<Got> replyTo) implements Request {}
+
+  record Search(float[] vector, ActorRef<Hits> replyTo) implements Request {}
+
+  record Hit(long id, String title, float score) {}
+
+  record Hits(List<Hit> hits) implements Cbor {}
+
+  record Fetch(ActorRef<Blob> replyTo) implements Request {}
+
+  record Blob(byte[] bytes) implements Cbor {}
 
   record Got(int id, String text) implements Cbor {}
 
@@ -117,8 +137,7 @@ public final class RequestsNode {
     ActorSystem<Void> system =
         ActorSystem.create(Behaviors.empty(), "app", ConfigFactory.load(config));
     Allocations allocations = new Allocations(system);
-    List<Row> rows = new ArrayList<>(declare(system, 6));
-    rows.add(declare(system, 48).get(3));
+    List<Row> rows = rows(system);
     if (args[0].equals(args[1])) {
       measure(rows, allocations, Integer.parseInt(args[3]));
       rows.forEach(row -> print(args[2], row));
@@ -126,41 +145,83 @@ public final class RequestsNode {
     }
   }
 
-  private static Behavior<Get> echo() {
-    return Behaviors.receiveMessage(get -> {
-      get.replyTo().tell(new Got(get.id(), get.text()));
+  private static Behavior<Request> echo() {
+    return Behaviors.receiveMessage(request -> {
+      switch (request) {
+        case Get get -> get.replyTo().tell(new Got(get.id(), get.text()));
+        case Search search -> search.replyTo().tell(new Hits(HITS));
+        case Fetch fetch -> fetch.replyTo().tell(new Blob(BLOB));
+      }
       return Behaviors.same();
     });
   }
 
-  private static List<Row> declare(ActorSystem<?> system, int parts) {
-    ActorMesh<Get> service =
-        Mesh.get(system).service("echo" + parts, "shard=" + parts, Get.class, spawn -> echo());
-    ClusterSharding sharding = ClusterSharding.get(system);
-    EntityTypeKey<Get> type = EntityTypeKey.create(Get.class, "echo" + parts);
-    sharding.init(Entity.of(type, entity -> echo()));
-    Call rank = i -> ask(service.at(i % parts), i).one();
-    Call ranks = i -> ask(service, i).gather().thenApply(Gathered::valuesOrThrow);
-    Call entity =
-        i ->
-            sharding
-                .entityRefFor(type, String.valueOf(i % parts))
-                .<Got>ask(to -> new Get(i, TEXT, to), TIMEOUT);
-    Call entities =
-        i ->
-            CompletableFuture.allOf(
-                IntStream.range(0, parts)
-                    .mapToObj(part -> entity.apply(part).toCompletableFuture())
-                    .toArray(CompletableFuture<?>[]::new));
-    return List.of(
-        new Row("one of " + parts, 1, rank, entity),
-        new Row("one of " + parts, 64, rank, entity),
-        new Row("all " + parts, 1, ranks, entities),
-        new Row("all " + parts, 16, ranks, entities));
+  /** A request, given its number, and the class of its reply. */
+  private record Query<R>(Class<R> replies, BiFunction<Integer, ActorRef<R>, Request> create) {
+    Ask<R> to(ActorMesh<Request> members, int id) {
+      return members.ask(replies, replyTo -> create.apply(id, replyTo)).withTimeout(TIMEOUT);
+    }
   }
 
-  private static Ask<Got> ask(ActorMesh<Get> members, int id) {
-    return members.ask(Got.class, to -> new Get(id, TEXT, to)).withTimeout(TIMEOUT);
+  /** The same actors in a service and in Cluster Sharding. */
+  private record Shards(
+      ActorMesh<Request> service, ClusterSharding sharding, EntityTypeKey<Request> type) {
+
+    static Shards declare(ActorSystem<?> system, int count) {
+      String name = "echo" + count;
+      EntityTypeKey<Request> type = EntityTypeKey.create(Request.class, name);
+      ClusterSharding.get(system).init(Entity.of(type, _ -> echo()));
+      return new Shards(
+          Mesh.get(system).service(name, "shard=" + count, Request.class, _ -> echo()),
+          ClusterSharding.get(system),
+          type);
+    }
+
+    <R> Call entity(Query<R> query) {
+      return i ->
+          sharding
+              .entityRefFor(type, String.valueOf(i % service.size()))
+              .<R>ask(replyTo -> query.create().apply(i, replyTo), TIMEOUT);
+    }
+
+    Row one(String name, int inFlight, Query<?> query) {
+      return new Row(
+          name, inFlight, i -> query.to(service.at(i % service.size()), i).one(), entity(query));
+    }
+
+    Row all(String name, int inFlight, Query<?> query) {
+      Call entity = entity(query);
+      return new Row(
+          name,
+          inFlight,
+          i -> query.to(service, i).gather().thenApply(Gathered::valuesOrThrow),
+          _ ->
+              CompletableFuture.allOf(
+                  IntStream.range(0, service.size())
+                      .mapToObj(shard -> entity.apply(shard).toCompletableFuture())
+                      .toArray(CompletableFuture<?>[]::new)));
+    }
+  }
+
+  private static List<Row> rows(ActorSystem<?> system) {
+    Query<Got> get = new Query<>(Got.class, (id, replyTo) -> new Get(id, TEXT, replyTo));
+    Query<Hits> search = new Query<>(Hits.class, (_, replyTo) -> new Search(VECTOR, replyTo));
+    Query<Blob> fetch = new Query<>(Blob.class, (_, replyTo) -> new Fetch(replyTo));
+    Shards six = Shards.declare(system, 6);
+    ActorMesh<Request> replicated =
+        Mesh.get(system)
+            .service(
+                ServiceSpec.of("replicated", "shard=6", Request.class, _ -> echo())
+                    .withReplicas(2));
+    Call read = i -> get.to(replicated.at(i % 6), i).asReplicaRead().one();
+    return List.of(
+        six.one("one of 6", 1, get),
+        six.one("one of 6", 64, get),
+        new Row("a replica read of one of 6", 64, read, six.entity(get)),
+        six.one("100 kB from one of 6", 16, fetch),
+        six.all("all 6", 16, get),
+        six.all("100 records from each of 6", 16, search),
+        Shards.declare(system, 48).all("all 48", 16, get));
   }
 
   private static void measure(List<Row> rows, Allocations allocations, int maxRounds) {

@@ -168,6 +168,22 @@ class LargeValuesTest {
     assertThatThrownBy(() -> CODEC.encode(huge)).hasMessageFindingMatch("of 1048\\d{8} bytes");
   }
 
+  /** Fails if a serializer gets it. */
+  record Untouched(List<String> texts) implements MeshSerializable {
+    @Override
+    public List<String> texts() {
+      throw new AssertionError("it is being serialized");
+    }
+  }
+
+  @Test
+  void aHugeValueIsRefusedBeforeItsSerializerSeesIt() {
+    Untouched huge = new Untouched(Collections.nCopies(1100, "x".repeat(MB)));
+
+    assertThatThrownBy(() -> CODEC.encode(huge))
+        .hasMessageContaining("of 1153433600 bytes: mesh.max-message-size is " + LIMIT);
+  }
+
   @Test
   @DisplayName("an envelope does not count towards the limit")
   void anEnvelopeIsNotLimited() {

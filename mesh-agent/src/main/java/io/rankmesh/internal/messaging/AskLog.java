@@ -29,11 +29,12 @@ final class AskLog {
   private static final long NO_REPLY = -1;
 
   private final SequencedMap<String, Ask> latest = new LinkedHashMap<>();
+  private @Nullable Ask newest; // the requests of one ask usually arrive in a row
 
   /** Records that a request has arrived. */
   synchronized Entry onRequest(MessageEnvelope request, long now) {
     String id = request.headers().replyTo().orElseThrow().ask();
-    Ask ask = latest.get(id);
+    Ask ask = newest != null && newest.replyTo.ask().equals(id) ? newest : latest.get(id);
     if (ask == null) {
       ask = new Ask(request, now);
       // Supervision asks the agents periodically, which would displace the asks of users.
@@ -41,6 +42,7 @@ final class AskLog {
         latest.pollFirstEntry();
       }
     }
+    newest = ask;
     Entry entry = new Entry(ask, request.destination().owner().owner().rank().value(), ask.last);
     ask.last = entry;
     return entry;
@@ -70,7 +72,9 @@ final class AskLog {
     }
 
     void onRead(Class<?> type) {
-      ask.type = type.getName();
+      if (!ask.type.equals(type.getName())) { // reading is cheaper than writing
+        ask.type = type.getName();
+      }
     }
 
     void onReply(long now) {

@@ -129,19 +129,19 @@ public final class MailboxPort implements InboundPort {
       return closed;
     }
     if (arrival.envelope.headers().replyTo().isPresent()) {
-      arrival.request = requests.open(arrival.envelope);
+      arrival.request = new Request(requests, arrival.envelope, router.nanos());
+      arrival.request.listen();
     }
-    Optional<FailureCause> refusal = isGuarded ? enqueue(arrival) : forward(arrival);
+    if (!isGuarded) {
+      return forward(arrival);
+    }
+    synchronized (this) { // gives the tokens of concurrent senders the order of their messages
+      queue.add(arrival);
+      receiver.tell(token);
+    }
     if (isClosed) { // a concurrent close() may have missed it
       close(closingFailure);
     }
-    return refusal;
-  }
-
-  /** The lock gives the tokens of concurrent senders the order of their messages. */
-  private synchronized Optional<FailureCause> enqueue(Arrival arrival) {
-    queue.add(arrival);
-    receiver.tell(token);
     return Optional.empty();
   }
 
@@ -149,6 +149,7 @@ public final class MailboxPort implements InboundPort {
     try {
       begin(arrival, read(arrival, UNGUARDED))
           .ifPresent(delivery -> {
+            requests.closeOverdue(router.nanos());
             Trace.Scope trace = delivery.trace().enter(); // a Java agent passes it on
             try (trace) {
               receiver.tell(delivery.message());
@@ -181,7 +182,7 @@ public final class MailboxPort implements InboundPort {
     return new CannotDeserialize(String.valueOf(error.getMessage()));
   }
 
-  private static Optional<Delivery> begin(Arrival arrival, Object content) {
+  private Optional<Delivery> begin(Arrival arrival, Object content) {
     Request request = arrival.request;
     if (!arrival.claim()) {
       if (request != null) {
@@ -193,6 +194,9 @@ public final class MailboxPort implements InboundPort {
       request.onDelivered(Trace.of(arrival.envelope.headers().labels()));
     }
     arrival.confirm();
+    if (isClosed) { // a concurrent close() may have missed the request
+      close(closingFailure);
+    }
     return Optional.of(new PulledMessage(arrival.envelope, content, request));
   }
 
@@ -219,6 +223,9 @@ public final class MailboxPort implements InboundPort {
     closingFailure = failure;
     isClosed = true;
     for (Arrival left = queue.poll(); left != null; left = queue.poll()) {
+      if (left.request != null) {
+        left.request.onDropped();
+      }
       left.drop(proc.missing(id));
     }
     requests.failAll(cause(failure));

@@ -3,7 +3,6 @@ package io.rankmesh.internal.messaging;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.time.AwakeClock;
-import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.service.ServiceSpec;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
@@ -16,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The {@link Request}s that have reached one port, and are not answered. Thread-safe. */
+/** The {@link Request}s that one actor has begun, and has not answered. Thread-safe. */
 public final class OpenRequests {
   private static final Logger LOG = LoggerFactory.getLogger(OpenRequests.class);
   private static final long WARNING_INTERVAL = Duration.ofMinutes(1).toNanos();
@@ -67,14 +66,8 @@ public final class OpenRequests {
     this.lateWork = service.filter(_ -> work.isEmpty()).map(_ -> new OngoingWork(LATE_REPLY));
   }
 
-  /** Registers a request that has arrived. */
-  Request open(MessageEnvelope envelope) {
-    long now = router.nanos();
-    closeOverdue(now);
-    Request request = new Request(this, envelope, now);
+  void add(Request request) {
     open.add(request);
-    request.listen();
-    return request;
   }
 
   void remove(Request request) {
@@ -82,7 +75,7 @@ public final class OpenRequests {
     ongoing.remove(request);
   }
 
-  private void closeOverdue(long now) {
+  void closeOverdue(long now) {
     if (now - sweptAt > Request.LATE) {
       sweptAt = now;
       open.stream().filter(request -> request.isOverdue(now)).forEach(Request::expire);
@@ -145,18 +138,15 @@ public final class OpenRequests {
     return new OrphanedRequests(orphans, Duration.ofNanos(shedder.longestDuration()));
   }
 
-  /**
-   * Closes all open requests after {@link #LAST_REPLY}, and reports a failure for each whose
-   * handling has begun. The port or the link returns the others to their senders.
-   */
+  /** Fails all open requests after {@link #LAST_REPLY}, because the port has closed. */
   void failAll(FailureCause cause) {
     lateWork.ifPresent(OngoingWork::giveUp);
     fail(open, cause);
   }
 
-  /** Like {@link #failAll}, but the requests that are still queued stay open. */
+  /** Like {@link #failAll}, but spares the requests that a successor of the actor begins. */
   void failBegun(FailureCause cause) {
-    fail(open.stream().filter(Request::hasBegun).toList(), cause);
+    fail(List.copyOf(open), cause);
   }
 
   private void fail(Collection<Request> requests, FailureCause cause) {

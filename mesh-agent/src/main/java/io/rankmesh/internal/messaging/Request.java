@@ -48,6 +48,7 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
   private volatile OngoingWork.@Nullable Piece work; // null unless a late reply matters
   private Class<?> type = Object.class; // these two are written before hasBegun
   private Trace trace = Trace.NONE;
+  private int slot = -1;
   private long begunAt; // written before the actor gets the reply reference
 
   Request(OpenRequests port, MessageEnvelope envelope, long now) {
@@ -67,7 +68,7 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
   /** Notes the class of the message. Throws an IllegalArgumentException if it has no replyTo. */
   void onRead(Object message) {
     if (replyTo.slot().isPresent()) {
-      Template.indexOf(message, replyTo.slot().get());
+      slot = Template.indexOf(message, replyTo.slot().get());
     }
     type = message.getClass();
     logged.onRead(type);
@@ -78,9 +79,16 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
     close("not delivered");
   }
 
+  /** Closes a request whose port has closed, so that its rank no longer counts as a straggler. */
+  void onDropped() {
+    logged.onReply(router.nanos());
+    onUndelivered();
+  }
+
   void onDelivered(Trace caller) {
     trace = caller.hasSpansFor(type) ? startSpan(caller) : caller;
     hasBegun = true;
+    port.add(this);
   }
 
   /** Starts a span that lasts from the arrival of the request to its reply. */
@@ -105,6 +113,7 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
    */
   boolean admit(Arrival arrival) {
     long now = router.nanos();
+    port.closeOverdue(now);
     long waited = arrival.senderNanos(now) - replyTo.sentAtNanos();
     long timeout = replyTo.timeout().toNanos();
     if (isCancelled) {
@@ -138,17 +147,11 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
   }
 
   Object withReplyReference(Object message) {
-    return replyTo.slot().isEmpty()
-        ? message
-        : Template.with(message, replyTo.slot().get(), router.refs().ref(name, this));
+    return slot < 0 ? message : Template.with(message, slot, router.refs().ref(name, this));
   }
 
   boolean isOpen() {
     return !isSettled.get();
-  }
-
-  boolean hasBegun() {
-    return hasBegun;
   }
 
   /** An exception explains a missing reply, and the member that has thrown it is gone. */
@@ -157,7 +160,7 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
   }
 
   boolean isAwaited(long now) {
-    return hasBegun && !replyTo.isLongRunning() && !isOverdue(now);
+    return !replyTo.isLongRunning() && !isOverdue(now);
   }
 
   boolean isOverdue(long now) {
@@ -265,9 +268,7 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
   void fail(FailureCause cause) {
     if (close(cause.toString())) {
       logged.onReply(router.nanos());
-      if (hasBegun) {
-        router.replies().report(replyTo, AskFailure.of(rank, cause));
-      }
+      router.replies().report(replyTo, AskFailure.of(rank, cause));
     }
   }
 

@@ -84,13 +84,14 @@ public final class Router implements Extension {
 
   /** Returns which actors of a world on this node have replied to the open and the latest asks. */
   public List<AskProgress> progress(WorldId world) {
+    long now = nanos();
     return askLog.progress(
         world,
         refs.handlers(Request.class)
-            .filter(Request::isOpen)
+            .filter(request -> request.isOpen() && !request.isOverdue(now))
             .map(request -> request.logged)
             .toList(),
-        nanos());
+        now);
   }
 
   /**

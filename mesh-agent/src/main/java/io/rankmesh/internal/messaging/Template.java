@@ -51,11 +51,11 @@ public final class Template {
             .formatted(message.getClass().getName(), slot));
   }
 
-  /** Returns a copy of a message with another reply reference. Throws like {@link #indexOf}. */
-  static Object with(Object message, String slot, ActorRef<?> replyTo) {
+  /** Returns a copy of a message with another reply reference in the component at this index. */
+  static Object with(Object message, int slot, ActorRef<?> replyTo) {
     RecordForm form = RecordForm.of(message.getClass());
     @Nullable Object[] values = form.getAll(message);
-    values[indexOf(message, slot)] = replyTo;
+    values[slot] = replyTo;
     return form.create(values);
   }
 }

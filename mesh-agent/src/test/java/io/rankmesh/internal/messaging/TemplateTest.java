@@ -47,7 +47,7 @@ class TemplateTest {
     Question question = new Question("what?", 7, asked);
     String slot = Template.slot(question, asked).orElseThrow();
 
-    Object made = Template.with(question, slot, own);
+    Object made = with(question, slot, own);
 
     assertThat(slot).isEqualTo("replyTo");
     assertThat(made).isEqualTo(new Question("what?", 7, own));
@@ -59,7 +59,7 @@ class TemplateTest {
   void acceptsAPrivateRecord() {
     Bare question = new Bare(asked);
 
-    assertThat(Template.with(question, Template.slot(question, asked).orElseThrow(), own))
+    assertThat(with(question, Template.slot(question, asked).orElseThrow(), own))
         .isEqualTo(new Bare(own));
   }
 
@@ -68,7 +68,7 @@ class TemplateTest {
   void acceptsAComponentOfAWiderType() {
     Anything question = new Anything(asked);
 
-    assertThat(Template.with(question, Template.slot(question, asked).orElseThrow(), own))
+    assertThat(with(question, Template.slot(question, asked).orElseThrow(), own))
         .isEqualTo(new Anything(own));
   }
 
@@ -87,14 +87,17 @@ class TemplateTest {
   @DisplayName("a name without a reply reference is refused")
   void refusesANameWithoutReplyReference() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Template.with(new Question("", 0, asked), "caller", own))
+        .isThrownBy(() -> with(new Question("", 0, asked), "caller", own))
         .withMessageContaining("Question");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Template.with(new Question("", 0, asked), "number", own));
+        .isThrownBy(() -> with(new Question("", 0, asked), "number", own));
+    assertThatIllegalArgumentException().isThrownBy(() -> with("no record", "replyTo", own));
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Template.with("no record", "replyTo", own));
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> Template.with(new Broken(asked), "replyTo", own))
+        .isThrownBy(() -> with(new Broken(asked), "replyTo", own))
         .withMessageContaining("not to be read");
+  }
+
+  private static Object with(Object message, String slot, ActorRef<?> replyTo) {
+    return Template.with(message, Template.indexOf(message, slot), replyTo);
   }
 }

@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /**
@@ -43,7 +42,8 @@ final class NodeLiveness {
   /** The uids of the nodes that have left the cluster, but still have ranks in the cached world. */
   private final Set<Long> departed = ConcurrentHashMap.newKeySet();
 
-  private final AtomicInteger departures = new AtomicInteger();
+  /** Only the actor that follows the nodes replaces it. */
+  private volatile Optional<Object> version;
 
   /** The nodes that the cluster reports as unreachable, by their uids. */
   private final Map<Long, Address> unreachable = new ConcurrentHashMap<>();
@@ -56,6 +56,7 @@ final class NodeLiveness {
     this.router = router;
     this.refresh = refresh;
     this.isInCluster = cluster().isPresent();
+    this.version = newVersion();
   }
 
   void start() {
@@ -67,9 +68,13 @@ final class NodeLiveness {
     return !departed.contains(proc.incarnation().nodeUid()) && !isUnreachable(proc);
   }
 
-  /** Returns a number that changes with {@link #isAvailable}; empty if that may change any time. */
-  Optional<Integer> version() {
-    return isInCluster && unreachable.isEmpty() ? Optional.of(departures.get()) : Optional.empty();
+  /** Returns a key that changes with {@link #isAvailable}; empty if that may change any time. */
+  Optional<Object> version() {
+    return version;
+  }
+
+  private Optional<Object> newVersion() {
+    return isInCluster && unreachable.isEmpty() ? Optional.of(new Object()) : Optional.empty();
   }
 
   /** Returns whether this node is a host, and its cluster has no other node. */
@@ -115,6 +120,7 @@ final class NodeLiveness {
     } else {
       unreachable.remove(node.longUid());
     }
+    version = newVersion();
     return Behaviors.same();
   }
 
@@ -154,13 +160,13 @@ final class NodeLiveness {
     if (hosts.contains(node)) {
       if (!(event instanceof MemberLeft)) {
         departed.add(node);
-        departures.incrementAndGet();
       }
       refresh.run();
     }
     if (event instanceof MemberRemoved) {
       unreachable.remove(node);
     }
+    version = newVersion();
     return Behaviors.same();
   }
 }

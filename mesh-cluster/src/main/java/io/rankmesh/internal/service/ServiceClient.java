@@ -312,7 +312,7 @@ public final class ServiceClient implements Directory, ObservedService {
         : nodes.version().map(liveness -> new Version(watch.state(), liveness));
   }
 
-  private record Version(CachedWorld world, int liveness) {}
+  private record Version(CachedWorld world, Object liveness) {}
 
   /** Messages wait for a missing member, unless its rank has no place and no prospect of one. */
   private static Location whileMissing(CachedWorld world, CachedRank rank) {

@@ -29,6 +29,11 @@ import java.util.stream.Collectors;
  * for nested payloads, which are immutable. It can be decoded any number of times.
  */
 public final class PayloadCodec {
+  /**
+   * A smaller value is always given to its serializer, which may compress it to below the limit.
+   */
+  private static final long HUGE = 256 << 20;
+
   private final MeshSerializer mesh;
   private final Set<Class<?>> decoded = ConcurrentHashMap.newKeySet();
 
@@ -48,14 +53,19 @@ public final class PayloadCodec {
     long limit = AllowedTypes.isProtocol(type) ? Long.MAX_VALUE : mesh.maxMessageSize();
     PayloadOutput out = PayloadOutput.withAttachments(limit);
     Optional<Payload> payload;
+    long leastSize;
     try {
-      payload = write(value, out);
+      leastSize = limit == Long.MAX_VALUE ? 0 : ValueSize.atLeast(value);
+      payload = leastSize > Math.max(limit, HUGE) ? Optional.empty() : write(value, out);
     } catch (Throwable thrown) { // the application's serializer may throw anything
       Throwable e = Throwables.readable(thrown);
       throw new IllegalArgumentException(
           "cannot serialize " + type.getTypeName() + ": " + refusedField(e) + rootCause(e), e);
     }
-    requireSize(type.getTypeName(), payload.map(Payload::size).orElse(out.size()), limit);
+    requireSize(
+        type.getTypeName(),
+        payload.map(Payload::size).orElse(Math.max(out.size(), leastSize)),
+        limit);
     return payload.orElseThrow();
   }
 

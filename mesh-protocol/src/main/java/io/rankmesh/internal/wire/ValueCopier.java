@@ -187,7 +187,7 @@ final class ValueCopier {
   }
 
   /** An annotation of Jackson may change what arrives, unless it only names the class. */
-  private static boolean hasJacksonRules(Class<?> record) {
+  static boolean hasJacksonRules(Class<?> record) {
     return Stream.<AnnotatedElement[]>of(
             new Class<?>[] {record}, record.getDeclaredFields(), record.getDeclaredMethods())
         .flatMap(Arrays::stream)
@@ -243,7 +243,7 @@ final class ValueCopier {
     return copy;
   }
 
-  private static int bytesOf(Class<?> element) {
+  static int bytesOf(Class<?> element) {
     if (element == byte.class || element == boolean.class) {
       return 1;
     }
