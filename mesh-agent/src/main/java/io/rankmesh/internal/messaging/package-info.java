@@ -3,11 +3,11 @@
  * io.rankmesh.protocol.routing.MessageEnvelope}s for one receiver.
  *
  * <ol>
- *   <li>The {@link io.rankmesh.internal.messaging.Outbox} locates each receiver of a cast or ask,
- *       and holds the envelope while that member is coming back.
- *   <li>The {@link io.rankmesh.internal.messaging.Router} passes an envelope to the link to the
+ *   <li>The {@link io.rankmesh.internal.messaging.Outbox} locates each receiver, and holds the
+ *       envelope while that member is coming back.
+ *   <li>A {@link io.rankmesh.internal.messaging.SendBatch} passes an envelope to the link to the
  *       receiver's node, or directly to its {@link io.rankmesh.internal.messaging.MailboxPort}.
- *   <li>The port puts the envelope into a mailbox.
+ *   <li>The port queues the envelope until its actor pulls it.
  *   <li>The sender's node keeps the envelope until its handling has begun or it is returned, and
  *       then reports that to its {@link io.rankmesh.internal.messaging.Outcome}.
  * </ol>
