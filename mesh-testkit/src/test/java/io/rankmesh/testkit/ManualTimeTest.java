@@ -6,18 +6,21 @@ import akka.Done;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Ask;
 import io.rankmesh.Gathered;
 import io.rankmesh.Reply;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.service.ServiceSpec;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -37,6 +40,8 @@ class ManualTimeTest {
 
   private final ManualTime time = ManualTime.get(kit.system());
   private final TestActorMesh<Get> index = TestActorMesh.ofProbes(kit, "shard=2", Get.class);
+
+  private final AtomicInteger asked = new AtomicInteger();
 
   record Get(ActorRef<String> replyTo) implements MeshSerializable {}
 
@@ -72,6 +77,47 @@ class ManualTimeTest {
   }
 
   @Test
+  void aCastToAKilledShardIsReturnedAfterItsTimeout() {
+    index.kill(0);
+    CompletableFuture<Done> outcome =
+        index.handle().at(0).deliver(new Get(kit.system().ignoreRef()));
+
+    Waiting.until(
+        "its return",
+        () -> {
+          time.timePasses(Duration.ofMinutes(10));
+          return outcome.isDone();
+        });
+
+    assertThat(outcome).isCompletedExceptionally();
+  }
+
+  @Test
+  void aReadMovesOnFromASilentReplica() {
+    ServiceSpec<Get> spec =
+        ServiceSpec.of(
+                "replicated",
+                "shard=1",
+                Get.class,
+                _ ->
+                    Behaviors.<Get>receiveMessage(get -> {
+                      if (asked.incrementAndGet() > 1) {
+                        get.replyTo().tell("second");
+                      }
+                      return Behaviors.same();
+                    }))
+            .withReplicas(2);
+    ActorMesh<Get> replicated = TestActorMesh.of(kit, spec).handle();
+    CompletableFuture<String> result =
+        ask(replicated).withTimeout(Duration.ofHours(1)).asReplicaRead().one();
+    Waiting.until("the first request", () -> asked.get() == 1);
+
+    time.timePasses(Duration.ofMinutes(31));
+
+    assertThat(Waiting.get(result)).isEqualTo("second");
+  }
+
+  @Test
   void anIdleTimeoutCountsFromTheLatestReply() {
     CompletableFuture<Done> first = new CompletableFuture<>();
     List<Reply<String>> replies = new CopyOnWriteArrayList<>();
@@ -95,7 +141,7 @@ class ManualTimeTest {
   @DisplayName("asks that a member leaves open count towards the limit, but only for that member")
   void openAsksOverflow() {
     List<CompletableFuture<Gathered<String>>> open = new ArrayList<>();
-    for (int sent = 0; sent < 150; sent++) {
+    for (int sent = 0; sent < 200; sent++) {
       open.add(ask(index.handle()).gather());
       received(0);
       received(1).replyTo().tell("healthy");

@@ -181,7 +181,7 @@ public final class Cast {
 
   /** Returns the memory that the envelopes need until their outcome, in bytes. */
   public long sizeBytes() {
-    return payloadBytes + (long) SendMemory.ENVELOPE_BYTES * receivers.size();
+    return payloadBytes + (long) SendMemory.MAX_OVERHEAD * receivers.size();
   }
 
   /**

@@ -8,7 +8,6 @@ import io.rankmesh.internal.concurrent.SerialExecutor;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.messaging.Directory.Location;
 import io.rankmesh.internal.messaging.Directory.Location.Running;
-import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
@@ -120,7 +119,7 @@ public final class Outbox {
         batch.add(message, positions[i], proc, atOnce);
         receipts[i] = action -> action.accept(proc.incarnation());
       } else if (batch.admit(message)) {
-        now = now == 0 ? AwakeClock.nanos() : now; // only queues need the time
+        now = now == 0 ? router.nanos() : now; // only queues need the time
         SendQueue.Entry entry = queue.post(message, positions[i], location, later, now);
         entry.sendUnlessWaiting(batch, atOnce);
         receipts[i] = entry;
@@ -214,7 +213,7 @@ public final class Outbox {
 
   private CompletableFuture<Done> flush(Stream<SendQueue> awaited, Duration timeout) {
     CompletableFuture<Done> done = new CompletableFuture<>();
-    pollFlush(awaited.toList(), AwakeClock.nanos(), done);
+    pollFlush(awaited.toList(), router.nanos(), done);
     return Background.completeOnTimeout(done, Done.getInstance(), timeout);
   }
 

@@ -95,7 +95,7 @@ public final class Router implements Extension {
   }
 
   /**
-   * Returns the time by which asks expire, both at their callers and at their receivers. It
+   * Returns the time by which messages expire, both at their senders and at their receivers. It
    * advances at most as fast as the ActorSystem's scheduler.
    */
   public long nanos() {

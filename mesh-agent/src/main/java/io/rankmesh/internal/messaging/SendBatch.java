@@ -28,7 +28,7 @@ final class SendBatch {
 
   /** Counts a message towards the node's limits. Returns false if it is refused instead. */
   boolean admit(Outgoing message) {
-    var overflow = router.links.sendMemory().admit(message, message.target().port());
+    var overflow = router.links.sendMemory().admitQueued(message);
     overflow.ifPresent(why -> refuse(message, why));
     return overflow.isEmpty();
   }

@@ -7,7 +7,6 @@ import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.messaging.Directory.Location;
 import io.rankmesh.internal.protocol.ReturnedMessage;
-import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -32,7 +31,7 @@ public final class SendQueue {
     long timeout = key.directory().patience().map(Duration::toNanos).orElse(link.delivery());
     this.outbox = outbox;
     this.key = key;
-    this.queue = new RankQueue<>(timeout, link.fence(), outbox.returns, AwakeClock.nanos());
+    this.queue = new RankQueue<>(timeout, link.fence(), outbox.returns, outbox.router.nanos());
   }
 
   public ActorId member() {
@@ -63,7 +62,7 @@ public final class SendQueue {
 
   /** Locates the member again, and sends or returns the messages for which that is due. */
   public synchronized void tick() {
-    long now = AwakeClock.nanos();
+    long now = outbox.router.nanos();
     Location location = outbox.unlessClosed(key.directory().locate(member()));
     queue.setLocation(location, now);
     queue.tick(this::expire, now);
@@ -173,7 +172,7 @@ public final class SendQueue {
     @Override
     public void onReturned(ReturnedMessage returned) {
       synchronized (SendQueue.this) {
-        queue.onReturned(this, returned.cause(), AwakeClock.nanos());
+        queue.onReturned(this, returned.cause(), outbox.router.nanos());
         advance();
       }
     }

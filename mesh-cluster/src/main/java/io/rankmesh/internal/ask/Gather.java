@@ -55,7 +55,7 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
   private static final int MAX_DEFERRED_BYTES = 4096;
 
   /** About the memory that an ask needs at its caller, and for each receiver on either node. */
-  private static final int ASK_BYTES = 2048;
+  private static final int ASK_BYTES = 1024;
 
   private static final int RECEIVER_BYTES = 512;
 
@@ -83,8 +83,8 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
   /** By position; null for a receiver to which nothing was sent. */
   private final AtomicReferenceArray<Receipt> receipts;
 
-  /** Fails the result. Until the request is sent, nobody can have added an action to that. */
-  private volatile Executor failures = Runnable::run;
+  /** Fails the result if the ActorSystem terminates, which may have stopped the other threads. */
+  private final Executor callbacks = Trace.current().wrap(Callbacks.threads());
 
   private @Nullable Deadlines deadlines; // set before the first event is handled
   private volatile SendMemory.@Nullable Reservation memory; // null until the ask has lasted
@@ -163,7 +163,6 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
     result.ask = this;
     world.watch().asks().add(this);
     fanout.start(prepare(request));
-    failures = Trace.current().wrap(Callbacks.threads());
   }
 
   private Fanout.Outlet prepare(Request<R, T> request) {
@@ -345,7 +344,7 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
       }
     } catch (Throwable e) { // Kotlin and Scala also throw checked exceptions
       fanout.abort();
-      abort(Throwables.readable(e));
+      fail(Throwables.readable(e), Runnable::run);
     }
   }
 
@@ -366,10 +365,14 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
 
   @Override
   public void abort(Throwable error) {
+    fail(error, callbacks);
+  }
+
+  private void fail(Throwable error, Executor executor) {
     if (end()) {
       telemetry.ifPresent(it -> it.onAbort(error));
       IntStream.range(0, receipts.length()).mapToObj(this::receipt).forEach(Receipt::withdraw);
-      failures.execute(() -> result.completeExceptionally(new CompletionException(error)));
+      executor.execute(() -> result.completeExceptionally(new CompletionException(error)));
     }
   }
 

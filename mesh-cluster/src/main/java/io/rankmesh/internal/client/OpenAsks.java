@@ -66,7 +66,7 @@ public final class OpenAsks implements Extension {
     }
   }
 
-  private void sweep() {
+  private synchronized void sweep() {
     isSweepScheduled.set(false);
     for (Ask ask : young) {
       lasting.add(ask);

@@ -183,8 +183,7 @@ public final class ServiceClient implements Directory, ObservedService {
 
   /** Returns what this node has learned about the replicas of a rank's shard. */
   public ReplicaSet replicasOf(int rank) {
-    return shards.computeIfAbsent(
-        layout.shardOf(rank), first -> new ReplicaSet(AwakeClock.nanos()));
+    return shards.computeIfAbsent(layout.shardOf(rank), first -> new ReplicaSet(router.nanos()));
   }
 
   /**

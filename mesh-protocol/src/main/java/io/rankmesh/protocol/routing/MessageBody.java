@@ -33,7 +33,11 @@ public final class MessageBody {
     return of(message, 0);
   }
 
-  /** Returns the body of a message that was not serialized, and has about this many bytes. */
+  /**
+   * Returns the body of a message that was not serialized, and has about this many bytes.
+   *
+   * @hidden
+   */
   @InternalApi
   public static MessageBody of(Object message, long size) {
     return new MessageBody(message.getClass(), message, null, null, size);
@@ -49,7 +53,11 @@ public final class MessageBody {
     return new MessageBody(type, null, payload, reader, payload.size());
   }
 
-  /** Returns a body that gives out this object, of which the present body is a copy. */
+  /**
+   * Returns a body that gives out this object, of which the present body is a copy.
+   *
+   * @hidden
+   */
   @InternalApi
   public MessageBody withOriginal(Object original) {
     return new MessageBody(type, original, payload, null, size);
@@ -69,7 +77,11 @@ public final class MessageBody {
     return size;
   }
 
-  /** Returns whether {@link #message} has to deserialize. */
+  /**
+   * Returns whether {@link #message} has to deserialize.
+   *
+   * @hidden
+   */
   @InternalApi
   public boolean needsReading() {
     return message == null;

@@ -21,6 +21,14 @@ public final class SendMemory {
   /** Approximate memory that an envelope needs besides its payload. */
   public static final int ENVELOPE_BYTES = 128;
 
+  /** What an envelope needs in addition in a queue on this node, and if somebody waits for it. */
+  private static final int QUEUED_BYTES = 576;
+
+  private static final int AWAITED_BYTES = 512;
+
+  /** The most that is counted for an envelope besides its payload. */
+  public static final int MAX_OVERHEAD = ENVELOPE_BYTES + QUEUED_BYTES + AWAITED_BYTES;
+
   private static final int SHARES = 64;
   private static final int IDLE_ACCOUNTS = 4096;
 
@@ -41,6 +49,17 @@ public final class SendMemory {
    * @param receiver equal for the messages that share a queue
    */
   public Optional<Overflow> admit(Outgoing message, Object receiver) {
+    return admit(message, receiver, ENVELOPE_BYTES);
+  }
+
+  /**
+   * Like {@link #admit(Outgoing, Object)}, for a message that enters the outbox or a local port.
+   */
+  public Optional<Overflow> admitQueued(Outgoing message) {
+    return admit(message, message.target().port(), ENVELOPE_BYTES + QUEUED_BYTES);
+  }
+
+  private Optional<Overflow> admit(Outgoing message, Object receiver, int overhead) {
     if (message.account != null || message.isAttempt) {
       return Optional.empty();
     }
@@ -52,6 +71,8 @@ public final class SendMemory {
       return overflow(
           "%d bytes are queued", limits.queueBytes(), "queue-bytes or a quarter of the heap");
     }
+    boolean isAwaited = message.isAwaited() || message.envelope().headers().replyTo().isPresent();
+    message.overhead = overhead + (isAwaited ? AWAITED_BYTES : 0);
     message.account = account;
     account.add(message, 1);
     return Optional.empty();
@@ -138,8 +159,8 @@ public final class SendMemory {
     private void add(Outgoing message, int sign) {
       boolean isLarge = isLarge(message);
       messages.addAndGet(sign);
-      (isLarge ? largeBytes : smallBytes).addAndGet(sign * (message.size() + ENVELOPE_BYTES));
-      (isLarge ? large : small).add(message.content, sign);
+      (isLarge ? largeBytes : smallBytes).addAndGet(sign * (message.size() + message.overhead));
+      (isLarge ? large : small).add(message.content, message.overhead, sign);
     }
   }
 
@@ -150,8 +171,8 @@ public final class SendMemory {
     private final Map<byte[], Integer> attachments = new ConcurrentHashMap<>();
 
     /** Counts a payload from the admission of its first envelope to the outcome of its last. */
-    void add(Outgoing.Content content, int sign) {
-      long size = ENVELOPE_BYTES;
+    void add(Outgoing.Content content, int overhead, int sign) {
+      long size = overhead;
       boolean isWhole = isFirstOrLast(content.admitted.addAndGet(sign), sign);
       if (isWhole && content.payload == null) {
         size += content.size;
