@@ -20,6 +20,7 @@ import io.rankmesh.topology.PortId;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -177,7 +178,7 @@ public final class MailboxPort implements InboundPort {
 
   private static FailureCause unreadable(Arrival arrival, IllegalArgumentException error) {
     if (arrival.request != null) {
-      arrival.request.onUndelivered();
+      arrival.request.onDropped();
     }
     return new CannotDeserialize(String.valueOf(error.getMessage()));
   }
@@ -287,6 +288,7 @@ public final class MailboxPort implements InboundPort {
   /** Deserializes the payload of a cast for the first member that pulls it, and for the others. */
   private static final class ReadOnce implements Function<Payload, Object> {
     private final PayloadCodec codec;
+    private final ReentrantLock lock = new ReentrantLock();
     private @Nullable Object message;
 
     ReadOnce(PayloadCodec codec) {
@@ -294,11 +296,20 @@ public final class MailboxPort implements InboundPort {
     }
 
     @Override
-    public synchronized Object apply(Payload payload) {
-      if (message == null) {
-        message = codec.consume(payload, Object.class);
+    public Object apply(Payload payload) {
+      try {
+        lock.lockInterruptibly();
+      } catch (InterruptedException e) {
+        throw new IllegalArgumentException("interrupted while another member was reading it", e);
       }
-      return message;
+      try {
+        if (message == null) {
+          message = codec.consume(payload, Object.class);
+        }
+        return message;
+      } finally {
+        lock.unlock();
+      }
     }
   }
 }

@@ -239,7 +239,7 @@ final class RankQueue<E extends RankQueue.Entry> {
     if (awaitsTick || !(location instanceof Running at)) {
       return false;
     }
-    return isProbing() && at.mayComeBack()
+    return (isProbing() && at.mayComeBack())
         ? inFlight.isEmpty()
         : at.restart() != Restart.BY_PROC || (inFlight.size() < WINDOW && openBytes < WINDOW_BYTES);
   }

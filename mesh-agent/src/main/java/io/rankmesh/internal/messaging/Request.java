@@ -79,7 +79,9 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
     close("not delivered");
   }
 
-  /** Closes a request whose port has closed, so that its rank no longer counts as a straggler. */
+  /**
+   * Closes a request that is returned for good, so that its rank no longer counts as a straggler.
+   */
   void onDropped() {
     logged.onReply(router.nanos());
     onUndelivered();

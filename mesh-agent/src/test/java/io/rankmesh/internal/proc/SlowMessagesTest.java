@@ -1,11 +1,15 @@
 package io.rankmesh.internal.proc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import akka.Done;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.wire.PayloadCodec;
+import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.PortId;
 import java.time.Duration;
@@ -18,6 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -89,6 +94,30 @@ class SlowMessagesTest {
 
     handled.expectMessage(new Document("slow"));
     handled.expectMessage(new Document("behind"));
+  }
+
+  @Test
+  void aMemberThatWaitsForAnotherToReadACastCanBeInterrupted() throws InterruptedException {
+    PortId port = open(Receiver.ACTOR, "reader", handled);
+    MessageBody shared =
+        THERE
+            .links
+            .ports()
+            .find(new Target(port, far.incarnation.number()))
+            .read(new PayloadCodec(HERE.kit.system()).encode(new Document("slow")));
+    CompletableFuture<Throwable> outcome = new CompletableFuture<>();
+    Thread first = Thread.ofPlatform().start(shared::message);
+    try {
+      Waiting.until("the deserializer", ENTERED::tryAcquire);
+      Thread.ofPlatform()
+          .start(() -> outcome.complete(catchThrowable(shared::message)))
+          .interrupt();
+
+      assertThat(Waiting.get(outcome)).hasMessageContaining("interrupted");
+    } finally {
+      RELEASED.release();
+      first.join();
+    }
   }
 
   @ParameterizedTest

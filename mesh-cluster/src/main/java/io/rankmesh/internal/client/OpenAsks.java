@@ -8,6 +8,7 @@ import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.concurrent.Lifetime;
 import io.rankmesh.internal.settings.MeshProps;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -66,15 +67,20 @@ public final class OpenAsks implements Extension {
     }
   }
 
-  private synchronized void sweep() {
+  private void sweep() {
     isSweepScheduled.set(false);
-    for (Ask ask : young) {
-      lasting.add(ask);
-      if (young.remove(ask)) {
-        ask.onLasting();
-      } else {
-        lasting.remove(ask);
-      }
+    List.copyOf(young).forEach(this::promote);
+  }
+
+  /** If sweeps overlap, the one that has added an ask finishes its move. */
+  private void promote(Ask ask) {
+    if (!lasting.add(ask)) {
+      return;
+    }
+    if (young.remove(ask)) {
+      ask.onLasting();
+    } else {
+      lasting.remove(ask);
     }
   }
 

@@ -56,6 +56,8 @@ public final class RecordForm {
   }
 
   /**
+   * Returns the form of a class.
+   *
    * @throws IllegalArgumentException if the class is no record, or its module does not open it
    */
   public static RecordForm of(Class<?> type) {

@@ -84,8 +84,6 @@ final class ValueCopier {
         }
       };
 
-  private static final GiveUp GIVE_UP = new GiveUp();
-
   private final long limit;
   private final boolean isExact;
   private long bytes;
@@ -138,7 +136,7 @@ final class ValueCopier {
     } else if (value == null) {
       return null;
     } else if (++depth > MAX_DEPTH) {
-      throw GIVE_UP;
+      throw new GiveUp();
     }
     Object copy = PLANS.get(value.getClass()).copy(value, this);
     depth--;
@@ -148,7 +146,7 @@ final class ValueCopier {
   private void count(long more) {
     bytes += more;
     if (bytes > limit) {
-      throw GIVE_UP;
+      throw new GiveUp();
     }
   }
 
@@ -174,7 +172,7 @@ final class ValueCopier {
       return (value, copier) -> copier.copyOfMap((Map<?, ?>) value);
     }
     return (_, _) -> {
-      throw GIVE_UP;
+      throw new GiveUp();
     };
   }
 
@@ -291,10 +289,10 @@ final class ValueCopier {
     count(OBJECT_BYTES + 2L * OBJECT_BYTES * entries);
     try {
       if (CollectionKind.of(collection) != kind) {
-        throw GIVE_UP;
+        throw new GiveUp();
       }
     } catch (CollectionKind.Unsupported e) {
-      throw GIVE_UP;
+      throw new GiveUp();
     }
   }
 }
