@@ -67,7 +67,7 @@ public final class Cast {
    */
   public static Cast ofAll(Router router, Receivers receivers, Object message) {
     Cast cast = new Cast(router, receivers);
-    cast.add(message, cast.areAllHere());
+    cast.add(message, cast.staysHere());
     return cast;
   }
 
@@ -80,9 +80,9 @@ public final class Cast {
    */
   public static Cast ofEach(Router router, Receivers receivers, IntFunction<?> messageOf) {
     Cast cast = new Cast(router, receivers);
-    boolean areAllHere = cast.areAllHere();
+    boolean staysHere = cast.staysHere();
     for (int position = 0; position < receivers.size(); position++) {
-      cast.add(messageOf.apply(position), areAllHere);
+      cast.add(messageOf.apply(position), staysHere);
     }
     return cast;
   }
@@ -141,13 +141,18 @@ public final class Cast {
     requireNonNull(sent).forEach(Receipt::withdraw);
   }
 
-  private boolean areAllHere() {
+  /** Returns whether a receiver runs on this node, and none on another. */
+  private boolean staysHere() {
+    boolean isAnyHere = false;
     for (Location location : receivers.locate().locations()) {
-      if (!(location instanceof Location.Running proc && proc.node().equals(router.links.self()))) {
-        return false;
+      if (location instanceof Location.Running proc) {
+        if (!proc.node().equals(router.links.self())) {
+          return false;
+        }
+        isAnyHere = true;
       }
     }
-    return true;
+    return isAnyHere;
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.rankmesh.internal.ask;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.WorldDiff;
@@ -11,21 +10,16 @@ import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.concurrent.SerialExecutor;
 import io.rankmesh.internal.error.Throwables;
-import io.rankmesh.internal.link.core.Outgoing;
-import io.rankmesh.internal.link.core.SendMemory;
 import io.rankmesh.internal.messaging.Cast;
 import io.rankmesh.internal.messaging.Receipt;
 import io.rankmesh.internal.messaging.Receivers;
-import io.rankmesh.internal.messaging.ReplyRefs;
 import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.protocol.AskFailure;
-import io.rankmesh.internal.protocol.ReturnedMessage;
 import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.PortId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Queue;
@@ -36,10 +30,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,11 +46,6 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
   private static final int MAX_DEFERRED_REPLIES = 64;
   private static final int MAX_DEFERRED_BYTES = 4096;
 
-  /** About the memory that an ask needs at its caller, and for each receiver on either node. */
-  private static final int ASK_BYTES = 1024;
-
-  private static final int RECEIVER_BYTES = 512;
-
   private final WorldClient world;
   private final LongSupplier clock;
   private final String id;
@@ -67,7 +54,9 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
   private final ReplySink<R, T> sink;
   private final Optional<AskTelemetry> telemetry;
   private final GatherState<R> state;
+  private final SentRequests sent;
   private final Losses losses;
+  private final AskMemory memory;
   private final AskTimers timers;
   private final SerialExecutor events;
   private final Result<T> result = new Result<>();
@@ -80,15 +69,11 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
    */
   private final AtomicInteger deferrable = new AtomicInteger();
 
-  /** By position; null for a receiver to which nothing was sent. */
-  private final AtomicReferenceArray<Receipt> receipts;
-
   /** Fails the result if the ActorSystem terminates, which may have stopped the other threads. */
   private final Executor callbacks = Trace.current().wrap(Callbacks.threads());
 
   private @Nullable Deadlines deadlines; // set before the first event is handled
-  private volatile SendMemory.@Nullable Reservation memory; // null until the ask has lasted
-  private int chargedPosition = -1;
+  private boolean hasLasted;
   private boolean hasTimedOut;
   private boolean hasResult;
 
@@ -125,13 +110,14 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
     this.clock = timing.clock();
     this.id = world.router().refs().newName();
     this.receivers = request.receivers();
-    this.receipts = new AtomicReferenceArray<>(receivers.size());
+    this.sent = new SentRequests(world.router(), receivers, id);
+    this.memory = new AskMemory(world.router().links().sendMemory(), receivers);
     this.fanout = request.fanout();
     this.telemetry = request.telemetry();
     this.sink = telemetry.isEmpty() ? request.sink() : telemetry.get().ofRanks(request.sink());
     this.state =
         new GatherState<>(receivers, request.messages().replies(), world.router().codec(), sink);
-    this.losses = new Losses(world.watch(), receivers, state, this, timing.lateReports());
+    this.losses = new Losses(world.watch(), receivers, state, sent, this, timing.lateReports());
     this.timers = new AskTimers(world.controlPlaneClient(), clock);
     this.events = new SerialExecutor(threads);
     if (sink.onlyCollects() && request.idleTimeout().equals(request.timeout())) {
@@ -225,30 +211,7 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
   @Override
   public void onLasting() {
     timers.start();
-    events.execute(() -> apply(this::chargeMemory));
-  }
-
-  /**
-   * Counts the ask like a message to a receiver that it waits for, so that the others stay free.
-   */
-  private void chargeMemory() {
-    releaseMemory();
-    chargedPosition = state.firstOutstanding();
-    if (chargedPosition >= 0) {
-      PortId receiver = receivers.inboxes().get(chargedPosition).port();
-      long bytes = ASK_BYTES + (long) RECEIVER_BYTES * receivers.size();
-      memory = world.router().links().sendMemory().reserve(receiver, bytes);
-    }
-    if (hasEnded.get()) {
-      releaseMemory();
-    }
-  }
-
-  private void releaseMemory() {
-    SendMemory.Reservation reserved = memory;
-    if (reserved != null) {
-      reserved.release();
-    }
+    events.execute(() -> apply(() -> hasLasted = true));
   }
 
   private Deadlines deadlines() {
@@ -274,7 +237,7 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
     hasTimedOut = true;
     losses.release();
     for (int position : state.outstanding()) {
-      if (receipt(position).withdraw()) {
+      if (sent.receipt(position).withdraw()) {
         world.router().onExpired(receivers.member(position));
         state.onUnsent(position);
       } else {
@@ -283,23 +246,9 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
     }
   }
 
-  @Override
-  public Receipt receipt(int position) {
-    return requireNonNullElse(receipts.get(position), _ -> {});
-  }
-
-  /** Keeps a request from being handled, if it still waits here or in its receiver's port. */
-  private void withdraw(int position) {
-    if (!receipt(position).withdraw() && !receipt(position).hasBegun()) {
-      world.router().replies().cancel(receivers, position, id, /* isOvertaken= */ false);
-    }
-  }
-
   /** Withdraws the requests on the calling thread, so that this precedes its next ones. */
   private void cancel() {
-    IntStream.range(0, receipts.length())
-        .filter(position -> receipts.get(position) != null)
-        .forEach(this::withdraw);
+    sent.positions().forEach(position -> sent.cancel(position, /* isOvertaken= */ false));
     enqueue(() -> {}); // any event now ends the gather
   }
 
@@ -330,8 +279,8 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
       readReplies();
       change.run();
       boolean isDecided = fanout.advance() || state.isComplete();
-      if (chargedPosition >= 0 && !state.awaits(chargedPosition)) {
-        chargeMemory();
+      if (hasLasted) {
+        memory.chargeTo(state.firstOutstanding());
       }
       if (isDecided && !hasResult) {
         hasResult = true;
@@ -371,7 +320,7 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
   private void fail(Throwable error, Executor executor) {
     if (end()) {
       telemetry.ifPresent(it -> it.onAbort(error));
-      IntStream.range(0, receipts.length()).mapToObj(this::receipt).forEach(Receipt::withdraw);
+      sent.positions().mapToObj(sent::receipt).forEach(Receipt::withdraw);
       executor.execute(() -> result.completeExceptionally(new CompletionException(error)));
     }
   }
@@ -384,7 +333,7 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
       world.router().refs().close(id, this);
       result.ask = null;
       timers.cancel();
-      releaseMemory();
+      memory.release();
     }
     return isFirst;
   }
@@ -415,30 +364,18 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
     }
   }
 
-  /**
-   * Fails each returned request. It finds the ask by its id, because a request may wait long after
-   * the ask has ended, and would then keep all replies in memory.
-   */
-  private record OnReturned(ReplyRefs refs, String id) implements Outgoing.Listener {
-    @Override
-    public void onReturned(ReturnedMessage request) {
-      int rank = request.destination().owner().owner().rank().value();
-      refs.ref(id).tell(AskFailure.undeliverable(rank, request.cause()));
-    }
-  }
-
   /** The prepared request. It stays in memory only if the fanout keeps it to send it later. */
   private final class Outlet implements Fanout.Outlet {
     private final Cast cast;
     private final ActorId caller;
     private final Labels trace;
-    private final Optional<ReplyAddress> replyTo;
+    private final ReplyAddress replyTo;
 
     Outlet(Cast cast, ActorId caller, Labels trace, ReplyAddress replyTo) {
       this.cast = cast;
       this.caller = caller;
       this.trace = trace;
-      this.replyTo = Optional.of(replyTo);
+      this.replyTo = replyTo;
     }
 
     @Override
@@ -472,34 +409,28 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
         enqueue(() -> state.failOutstanding(known.end().get()));
         return;
       }
-      OnReturned onReturned = new OnReturned(world.router().refs(), id);
-      Receipt[] sent = cast.send(positions, caller, trace, replyTo, onReturned);
-      for (int i = 0; i < positions.length; i++) {
-        receipts.lazySet(positions[i], sent[i]);
-      }
+      sent.send(cast, positions, caller, trace, replyTo);
       known.notAlive().forEach(rank -> losses.check(rank.id()));
     }
 
     @Override
     public void whenRefused(int position, Runnable action) {
-      receipt(position).whenRefused(() -> enqueue(action));
+      sent.receipt(position).whenRefused(() -> enqueue(action));
     }
 
     @Override
     public boolean hasBegun(int position) {
-      return receipt(position).hasBegun();
+      return sent.receipt(position).hasBegun();
     }
 
     @Override
     public void withdraw(int position) {
-      Gather.this.withdraw(position);
+      sent.cancel(position, /* isOvertaken= */ false);
     }
 
     @Override
     public void withdrawAsOvertaken(int position) {
-      if (!receipt(position).withdraw()) {
-        world.router().replies().cancel(receivers, position, id, /* isOvertaken= */ true);
-      }
+      sent.cancel(position, /* isOvertaken= */ true);
     }
 
     @Override

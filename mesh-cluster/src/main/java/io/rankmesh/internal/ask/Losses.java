@@ -8,7 +8,6 @@ import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.concurrent.Futures;
-import io.rankmesh.internal.messaging.Receipt;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.protocol.AskFailure;
 import io.rankmesh.topology.ProcId;
@@ -27,6 +26,7 @@ final class Losses {
   private final CachedWorld worldAtStart;
   private final Receivers receivers;
   private final GatherState<?> state;
+  private final SentRequests sent;
   private final Events events;
   private final long lateReports;
   private final List<AskFailure> heldBack = new ArrayList<>();
@@ -39,8 +39,6 @@ final class Losses {
 
     /** Like {@link #enqueue}, after a delay in nanoseconds. */
     void after(long delay, Runnable action);
-
-    Receipt receipt(int position);
   }
 
   /**
@@ -50,12 +48,14 @@ final class Losses {
       WorldWatch watch,
       Receivers receivers,
       GatherState<?> state,
+      SentRequests sent,
       Events events,
       Duration lateReports) {
     this.watch = watch;
     this.worldAtStart = watch.state();
     this.receivers = receivers;
     this.state = state;
+    this.sent = sent;
     this.events = events;
     this.lateReports = lateReports.toNanos();
   }
@@ -145,8 +145,7 @@ final class Losses {
     int position = receivers.position(proc.rank().value());
     if (state.awaits(position)) {
       CachedRank rank = watch.state().rank(proc.rank().value());
-      events
-          .receipt(position)
+      sent.receipt(position)
           .whenBound(
               incarnation -> rank.endOf(incarnation).ifPresent(end -> onLost(position, end)));
     }

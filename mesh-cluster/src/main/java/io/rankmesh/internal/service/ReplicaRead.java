@@ -81,8 +81,10 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
     this.undecided = groups.count();
     this.shards = new ArrayList<>(undecided);
     for (int index = 0; index < undecided; index++) {
-      List<Integer> ranks =
-          Arrays.stream(receivers.ranks(), groups.start(index), groups.end(index)).boxed().toList();
+      List<Integer> ranks = new ArrayList<>();
+      for (int position = groups.start(index); position < groups.end(index); position++) {
+        ranks.add(receivers.ranks()[position]);
+      }
       shards.add(new Shard(index, ranks, replicasOf.apply(ranks.get(0))));
     }
   }
@@ -96,8 +98,12 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
     outlet = requests;
     changed.addAll(shards);
     advance();
-    shards.forEach(Shard::probe);
-    reviewAfter(shards.stream().mapToLong(Shard::hedgeDelay).min().orElseThrow(), requests.now());
+    long delay = Long.MAX_VALUE;
+    for (Shard shard : shards) {
+      shard.probe();
+      delay = Math.min(delay, shard.hedgeDelay());
+    }
+    reviewAfter(delay, requests.now());
   }
 
   /** Looks for late replies at growing intervals, while a shard has a replica left to ask. */
@@ -120,7 +126,9 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
     changed.forEach(shard -> shard.review().ifPresent(next::add));
     changed.clear();
     if (!next.isEmpty()) {
-      outlet().send(next.stream().mapToInt(attempt -> attempt.position).toArray());
+      int[] positions = new int[next.size()];
+      Arrays.setAll(positions, i -> next.get(i).position);
+      outlet().send(positions);
       next.forEach(attempt -> outlet().whenRefused(attempt.position, attempt::onRefused));
     }
     return undecided == 0;
@@ -168,7 +176,7 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
 
     Shard(int index, List<Integer> ranks, ReplicaSet replicas) {
       this.index = index;
-      this.untried = new ArrayList<>(ranks);
+      this.untried = ranks;
       this.replicas = replicas;
     }
 
@@ -177,7 +185,9 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
     }
 
     List<Attempt> open() {
-      return attempts.stream().filter(attempt -> attempt.result.isEmpty()).toList();
+      List<Attempt> open = new ArrayList<>(attempts);
+      open.removeIf(attempt -> attempt.result.isPresent());
+      return open;
     }
 
     /** Returns the request to send now, if any. Fails the shard if no reply can be expected. */
@@ -207,11 +217,15 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
      * nodes that this read has not tried for the shard.
      */
     private int choose() {
-      List<Integer> serving = untried.stream().filter(this::serves).toList();
+      List<Integer> serving = new ArrayList<>(untried);
+      serving.removeIf(rank -> !serves(rank));
       isPartlyServing = !serving.isEmpty() && serving.size() < untried.size();
+      List<Integer> best = serving.isEmpty() ? untried : serving;
+      if (attempts.isEmpty()) {
+        return replicas.choose(best, outlet().now());
+      }
       List<Integer> elsewhere = serving.stream().filter(this::isOnAnotherNode).toList();
-      List<Integer> best =
-          !elsewhere.isEmpty() ? elsewhere : !serving.isEmpty() ? serving : untried;
+      best = elsewhere.isEmpty() ? best : elsewhere;
       return attempts.stream().anyMatch(Attempt::hasErred)
           ? replicas.chooseForCheck(best)
           : replicas.choose(best, outlet().now());
@@ -358,9 +372,11 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
         shard.replicas.onReply(rank, latency, now);
         if (!shard.isDecided) {
           shard.replicas.onAnswered(rank, latency);
-          shard.attempts.stream()
-              .filter(Attempt::hasErred)
-              .forEach(erred -> shard.replicas.onFault(erred.rank, now));
+          for (Attempt other : shard.attempts) {
+            if (other.hasErred()) {
+              shard.replicas.onFault(other.rank, now);
+            }
+          }
           shard.decide(reply);
         }
       } else if (hasErred() || isSkipped()) {

@@ -3,6 +3,8 @@ package io.rankmesh.internal.link.core;
 import static io.rankmesh.internal.link.core.SendMemory.ENVELOPE_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.protocol.routing.MessageBody;
+import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -48,6 +50,33 @@ class SendMemoryTest {
     assertThat(Stream.generate(() -> admits("other", 256)).limit(3))
         .containsExactly(true, true, false);
     assertThat(admits("idle", 256)).isTrue();
+  }
+
+  @Test
+  void aReservationCountsForItsReceiverUntilItsFirstRelease() {
+    SendMemory.Reservation asks = memory.reserve("silent", LIMIT);
+    assertThat(admits("silent", 256)).isFalse();
+    assertThat(admits("other", 256)).isTrue();
+
+    asks.release();
+    asks.release();
+
+    assertThat(memory.bytes()).isEqualTo(256);
+    assertThat(admits("silent", 256)).isTrue();
+  }
+
+  @Test
+  void aMessageThatIsNotSerializedCountsWithItsEstimate() {
+    Target to = TestLink.target(1);
+    MessageBody body = MessageBody.of("text", /* size= */ 1000);
+    Outgoing message =
+        new Outgoing(MessageEnvelope.of(TestLink.FROM, to.port(), body), to, _ -> {});
+
+    assertThat(memory.admitQueued(message)).isEmpty();
+    assertThat(memory.bytes()).isBetween(1500L, 1000L + SendMemory.MAX_OVERHEAD);
+
+    message.begun();
+    assertThat(memory.bytes()).isZero();
   }
 
   @Test

@@ -49,7 +49,9 @@ final class TestLink implements Finder {
     final List<Integer> messages = new ArrayList<>();
     final List<MessageEnvelope> envelopes = new ArrayList<>();
     final List<DeliveryCounter> inboxes = new ArrayList<>();
+    final List<Long> numbers = new ArrayList<>();
     boolean closed;
+    boolean mayBlock;
     Optional<FailureCause> rejects = Optional.empty();
 
     @Override
@@ -64,8 +66,14 @@ final class TestLink implements Finder {
         messages.add(numberOf(envelope));
         envelopes.add(envelope);
         inboxes.add(inbox);
+        numbers.add(number);
       }
       return rejects;
+    }
+
+    @Override
+    public boolean mayBlockInRead() {
+      return mayBlock;
     }
 
     @Override

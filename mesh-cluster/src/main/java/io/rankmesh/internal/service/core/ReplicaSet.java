@@ -103,13 +103,12 @@ public final class ReplicaSet {
 
   /** Returns the best of these replicas for a read. Equally good ones take turns. */
   public synchronized int choose(List<Integer> ranks, long now) {
-    long fastest =
-        ranks.stream()
-            .map(this::replica)
-            .filter(each -> each.latency > 0)
-            .mapToLong(each -> Math.max(each.latency, each.silence(now)))
-            .min()
-            .orElse(0);
+    long least = Long.MAX_VALUE;
+    for (int rank : ranks) {
+      Replica each = replica(rank);
+      least = each.latency > 0 ? Math.min(least, Math.max(each.latency, each.silence(now))) : least;
+    }
+    long fastest = least == Long.MAX_VALUE ? 0 : least;
     Comparator<Replica> order =
         Comparator.comparing((Replica each) -> each.isAvoided(fastest, now))
             .thenComparingInt(each -> each.open)
