@@ -184,9 +184,9 @@ public final class Cast {
     return messageFor(0).here().type();
   }
 
-  /** Returns the memory that the envelopes need until their outcome, in bytes. */
+  /** Returns the size of the payloads and envelopes, in bytes. */
   public long sizeBytes() {
-    return payloadBytes + (long) SendMemory.MAX_OVERHEAD * receivers.size();
+    return payloadBytes + (long) SendMemory.ENVELOPE_BYTES * receivers.size();
   }
 
   /**

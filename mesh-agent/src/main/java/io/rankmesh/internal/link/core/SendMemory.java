@@ -26,9 +26,6 @@ public final class SendMemory {
 
   private static final int AWAITED_BYTES = 512;
 
-  /** The most that is counted for an envelope besides its payload. */
-  public static final int MAX_OVERHEAD = ENVELOPE_BYTES + QUEUED_BYTES + AWAITED_BYTES;
-
   private static final int SHARES = 64;
   private static final int IDLE_ACCOUNTS = 4096;
 

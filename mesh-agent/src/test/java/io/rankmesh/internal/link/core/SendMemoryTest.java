@@ -73,7 +73,7 @@ class SendMemoryTest {
         new Outgoing(MessageEnvelope.of(TestLink.FROM, to.port(), body), to, _ -> {});
 
     assertThat(memory.admitQueued(message)).isEmpty();
-    assertThat(memory.bytes()).isBetween(1500L, 1000L + SendMemory.MAX_OVERHEAD);
+    assertThat(memory.bytes()).isBetween(1500L, 2000L);
 
     message.begun();
     assertThat(memory.bytes()).isZero();
