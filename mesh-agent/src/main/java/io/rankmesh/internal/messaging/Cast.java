@@ -61,7 +61,7 @@ public final class Cast {
   }
 
   /**
-   * Serializes one message for all receivers.
+   * Takes a snapshot of one message for all receivers.
    *
    * @throws IllegalArgumentException if that fails, or the message is too large
    */
@@ -72,7 +72,7 @@ public final class Cast {
   }
 
   /**
-   * Serializes a message for each receiver. Messages often differ only in a small part, such as the
+   * Takes a snapshot for each receiver. Messages often differ only in a small part, such as the
    * reply reference, so consecutive messages share their large arrays if these are equal.
    *
    * @param messageOf creates a message from the position of its receiver
@@ -88,7 +88,7 @@ public final class Cast {
   }
 
   /**
-   * Serializes a message for each receiver that is valid only on the receiver's node.
+   * Takes a snapshot for each receiver, of a message that is valid only on the receiver's node.
    *
    * @param messageOf creates a message from the position of its receiver and the address of its
    *     node. It is called again if the rank moves before the message is delivered.

@@ -248,7 +248,7 @@ public final class MailboxPort implements InboundPort {
     return isClosed ? Optional.of(proc.missing(id)) : proc.refusal(id);
   }
 
-  /** Whoever removes an envelope from the queue decides its outcome: this token, or a close. */
+  /** A pull may race with a close. The one that removes an envelope reports its outcome. */
   private final class Next extends Token {
     @Override
     public boolean mustWait(Runnable wake) {

@@ -193,6 +193,12 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
         losses.onFailure(failure);
         deadlines().onReply(clock.getAsLong());
       });
+    } else {
+      world
+          .controlPlaneClient()
+          .system()
+          .log()
+          .debug("ignored a reply from an unknown sender: {}", message.getClass());
     }
   }
 

@@ -50,7 +50,7 @@ public final class OpenAsks implements Extension {
     return ID.apply(system);
   }
 
-  /** Adds an ask, which hears of all later changes. Throws if the ActorSystem has terminated. */
+  /** Registers an ask until it is removed. Throws if the ActorSystem has terminated. */
   public void add(Ask ask) {
     young.add(ask);
     if (lifetime.isOver()) {
@@ -72,7 +72,7 @@ public final class OpenAsks implements Extension {
     List.copyOf(young).forEach(this::promote);
   }
 
-  /** If sweeps overlap, the one that has added an ask finishes its move. */
+  /** Moves an ask from the young to the lasting ones, only once even if sweeps overlap. */
   private void promote(Ask ask) {
     if (!lasting.add(ask)) {
       return;

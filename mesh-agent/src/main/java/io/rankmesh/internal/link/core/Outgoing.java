@@ -24,7 +24,7 @@ public final class Outgoing {
   private Target target;
   final Content content;
   SendMemory.@Nullable Account account; // where the message is counted until its outcome
-  int overhead; // what is counted there besides the payload
+  int overhead; // the bytes that the account counts besides the payload
   boolean isAttempt; // its memory is counted with the message that it is a copy of
 
   // The state in the current epoch of a link, which only the sender's thread uses.
