@@ -2,6 +2,7 @@ package io.rankmesh.internal.ask;
 
 import static java.util.Objects.requireNonNull;
 
+import io.rankmesh.MeshException;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.client.OpenAsks;
@@ -22,14 +23,11 @@ import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +41,7 @@ import org.jspecify.annotations.Nullable;
  * thread that has read the last reply also completes the result.
  */
 public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer<Object> {
-  private static final int MAX_DEFERRED_REPLIES = 64;
-  private static final int MAX_DEFERRED_BYTES = 4096;
+  private static final Duration MIN_READING_TIME = Duration.ofSeconds(10);
 
   private final WorldClient world;
   private final LongSupplier clock;
@@ -54,6 +51,7 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
   private final ReplySink<R, T> sink;
   private final Optional<AskTelemetry> telemetry;
   private final GatherState<R> state;
+  private final ReplyReader<R> reader;
   private final SentRequests sent;
   private final Losses losses;
   private final AskMemory memory;
@@ -61,13 +59,6 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
   private final SerialExecutor events;
   private final Result<T> result = new Result<>();
   private final AtomicBoolean hasEnded = new AtomicBoolean();
-  private final Queue<MessageEnvelope> unread = new ConcurrentLinkedQueue<>();
-
-  /**
-   * How many more replies may be queued unprocessed. They are later processed as one batch, which
-   * avoids waking a thread for each.
-   */
-  private final AtomicInteger deferrable = new AtomicInteger();
 
   /** Fails the result if the ActorSystem terminates, which may have stopped the other threads. */
   private final Executor callbacks = Trace.current().wrap(Callbacks.threads());
@@ -115,14 +106,16 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
     this.fanout = request.fanout();
     this.telemetry = request.telemetry();
     this.sink = telemetry.isEmpty() ? request.sink() : telemetry.get().ofRanks(request.sink());
-    this.state =
-        new GatherState<>(receivers, request.messages().replies(), world.router().codec(), sink);
+    this.state = new GatherState<>(receivers, sink);
+    boolean mayDefer = sink.onlyCollects() && request.idleTimeout().equals(request.timeout());
+    this.reader =
+        new ReplyReader<>(
+            request.messages().replies(),
+            world.router().codec(),
+            mayDefer ? receivers.size() - 1 : 0);
     this.losses = new Losses(world.watch(), receivers, state, sent, this, timing.lateReports());
     this.timers = new AskTimers(world.controlPlaneClient(), clock);
     this.events = new SerialExecutor(threads);
-    if (sink.onlyCollects() && request.idleTimeout().equals(request.timeout())) {
-      deferrable.set(Math.min(receivers.size() - 1, MAX_DEFERRED_REPLIES));
-    }
   }
 
   /**
@@ -182,10 +175,8 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
   @Override
   public void accept(Object message) {
     if (message instanceof MessageEnvelope reply) {
-      telemetry.ifPresent(it -> it.onArrived(reply.sender().owner().rank().value()));
-      unread.add(reply);
-      if (deferrable.decrementAndGet() < 0
-          || (reply.body().needsReading() && reply.body().size() > MAX_DEFERRED_BYTES)) {
+      telemetry.ifPresent(it -> it.onArrived(ReplyReader.rankOf(reply)));
+      if (reader.add(reply)) {
         enqueue(() -> {});
       }
     } else if (message instanceof AskFailure failure) {
@@ -230,8 +221,34 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
         now + deadlines().remaining(now),
         () -> {
           long firedAt = clock.getAsLong();
-          enqueue(() -> checkDeadlines(firedAt));
+          AtomicBoolean isChecked = new AtomicBoolean();
+          enqueue(() -> {
+            isChecked.set(true);
+            checkDeadlines(firedAt);
+          });
+          watchReader(isChecked);
         });
+  }
+
+  /** Fails the ask if one reply holds up the check of its deadlines for another timeout. */
+  private void watchReader(AtomicBoolean isChecked) {
+    if (!isChecked.get()) {
+      Optional<MessageEnvelope> before = reader.current();
+      timers.after(
+          Math.max(deadlines().shorterTimeout(), MIN_READING_TIME.toNanos()),
+          () -> {
+            before.ifPresent(reply -> reader.abandon(reply, () -> abortReading(reply)));
+            watchReader(isChecked);
+          });
+    }
+  }
+
+  private void abortReading(MessageEnvelope reply) {
+    fanout.abort();
+    abort(
+        new MeshException(
+            "%s: its reply is still being deserialized long after the timeout; check the constructors and deserializers of %s"
+                .formatted(receivers.directory().nameOf(reply.sender()), reader.type().getName())));
   }
 
   private void checkDeadlines(long now) {
@@ -265,7 +282,7 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
 
   @Override
   public void enqueue(Runnable change) {
-    deferrable.set(0);
+    reader.stopDeferring();
     events.execute(() -> apply(change));
   }
 
@@ -282,7 +299,9 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
       if (result.isCancelled()) { // before the replies, in which its members confirm that
         throw new CancellationException("the caller has cancelled the ask");
       }
-      readReplies();
+      if (reader.readInto(state)) {
+        deadlines().onReply(clock.getAsLong());
+      }
       change.run();
       boolean isDecided = fanout.advance() || state.isComplete();
       if (hasLasted) {
@@ -298,17 +317,10 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
         endIfComplete();
       }
     } catch (Throwable e) { // Kotlin and Scala also throw checked exceptions
-      fanout.abort();
-      fail(Throwables.readable(e), Runnable::run);
-    }
-  }
-
-  private void readReplies() {
-    if (!unread.isEmpty()) {
-      for (MessageEnvelope reply = unread.poll(); reply != null; reply = unread.poll()) {
-        state.onReply(reply.sender().owner().rank().value(), reply.body());
+      if (!hasEnded.get()) {
+        fanout.abort();
       }
-      deadlines().onReply(clock.getAsLong());
+      fail(Throwables.readable(e), Runnable::run);
     }
   }
 

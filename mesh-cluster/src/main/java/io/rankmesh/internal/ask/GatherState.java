@@ -10,10 +10,7 @@ import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.protocol.AskFailure;
-import io.rankmesh.internal.wire.PayloadCodec;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.routing.MessageBody;
-import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
 import java.util.BitSet;
 
@@ -23,15 +20,11 @@ import java.util.BitSet;
  */
 final class GatherState<R> {
   private final Receivers receivers;
-  private final Class<R> type;
-  private final PayloadCodec codec;
   private final ReplySink<R, ?> sink;
   private final BitSet awaited = new BitSet();
 
-  GatherState(Receivers receivers, Class<R> type, PayloadCodec codec, ReplySink<R, ?> sink) {
+  GatherState(Receivers receivers, ReplySink<R, ?> sink) {
     this.receivers = receivers;
-    this.type = type;
-    this.codec = codec;
     this.sink = sink;
   }
 
@@ -53,6 +46,10 @@ final class GatherState<R> {
     return position >= 0 && awaited.get(position);
   }
 
+  boolean awaitsRank(int rank) {
+    return awaits(receivers.position(rank));
+  }
+
   /** Returns the lowest position that is {@linkplain #awaits awaited}; negative if none is. */
   int firstOutstanding() {
     return awaited.nextSetBit(0);
@@ -63,33 +60,9 @@ final class GatherState<R> {
     return awaited.stream().toArray();
   }
 
-  /** Deserializes and records the reply of a rank in the world. */
-  void onReply(int rank, MessageBody body) {
-    int position = receivers.position(rank);
-    if (!awaits(position)) {
-      return;
-    }
-    if (!body.needsReading() && body.message() instanceof AskFailure failure) { // from this node
-      fail(failure);
-      return;
-    }
-    if (!body.needsReading() && type.isInstance(body.message())) {
-      settle(position, new Reply.Value<>(type.cast(body.message())));
-      return;
-    }
-    Payload reply = body.payload().orElseGet(() -> codec.encode(body.message()));
-    if (reply.manifest().equals(AskFailure.NAME)) { // an error reply, or a skip
-      fail(codec.consume(reply, AskFailure.class));
-      return;
-    }
-    R value;
-    try {
-      value = codec.consume(reply, type);
-    } catch (IllegalArgumentException | OutOfMemoryError e) {
-      fail(AskFailure.invalid(rank, e));
-      return;
-    }
-    settle(position, new Reply.Value<>(value));
+  /** Records the reply of a rank in the world, which is awaited. */
+  void onValue(int rank, R value) {
+    settle(receivers.position(rank), new Reply.Value<>(value));
   }
 
   /** Fails a receiver, because its proc has ended. */

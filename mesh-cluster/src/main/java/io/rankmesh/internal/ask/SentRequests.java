@@ -56,13 +56,13 @@ final class SentRequests {
   }
 
   /**
-   * Keeps a request from being handled, if it still waits here or in its receiver's port.
+   * Keeps a request from being handled if it still waits, and else tells its receiver's node that
+   * nobody needs the reply.
    *
-   * @param isOvertaken whether another replica has answered it, which a member that has begun it
-   *     hears too
+   * @param isOvertaken whether another replica has answered it
    */
   void cancel(int position, boolean isOvertaken) {
-    if (!receipt(position).withdraw() && (isOvertaken || !receipt(position).hasBegun())) {
+    if (!receipt(position).withdraw()) {
       router.replies().cancel(receivers, position, ask, isOvertaken);
     }
   }
