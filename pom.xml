@@ -57,10 +57,11 @@
     <mesh.test.forks>2</mesh.test.forks>
     <!-- These JVMs are short-lived, and spend much of their time loading classes.
          Without the C2 compiler, the code cache would shrink to 48 MB, which the tests of a module can fill. -->
-    <mesh.test.jvm>-Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:cds*=off
+    <mesh.test.jvm>-Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:TieredStopAtLevel=${mesh.test.compiler} -Xlog:cds*=off
       -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
       -XX:ReservedCodeCacheSize=240m -XX:ActiveProcessorCount=${mesh.test.cores}
       --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</mesh.test.jvm>
+    <mesh.test.compiler>1</mesh.test.compiler>
     <!-- The JDK and Akka choose other thread pools with two cores than on the machines of users. -->
     <mesh.test.cores>8</mesh.test.cores>
     <mesh.test.agent/>

@@ -16,6 +16,8 @@
   <properties>
     <mesh.module>io.rankmesh.system</mesh.module>
     <mesh.test.forks>1</mesh.test.forks>
+    <!-- The simulations run long enough for C2, which halves their time. -->
+    <mesh.test.compiler>4</mesh.test.compiler>
   </properties>
 
   <dependencies>
