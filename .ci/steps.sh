@@ -11,7 +11,10 @@ if [ "${1:-}" = --list ]; then exec printf '%s\n' "${steps[@]}"; fi
 work=$(mktemp -d)
 touch "$work/output" "$work/times"
 
+background= # a process group
+
 report() {
+  if [ -n "$background" ] && kill -- "-$background" 2>/dev/null; then wait "$background" || true; fi
   echo
   echo "Steps:"
   cat "$work/times"
