@@ -156,6 +156,17 @@ class LocalCopiesTest {
   }
 
   @Test
+  void theSizeIncludesBoxesAndTheHeadersOfStrings() {
+    record Numbers(List<Integer> all) implements MeshSerializable {}
+    record Words(List<String> all) implements MeshSerializable {}
+    Numbers numbers = new Numbers(Collections.nCopies(1000, 123_456));
+    Words words = new Words(Collections.nCopies(1000, "word"));
+
+    assertThat(copy(numbers, NO_LIMIT).orElseThrow().size()).isGreaterThan(20_000);
+    assertThat(copy(words, NO_LIMIT).orElseThrow().size()).isGreaterThan(48_000);
+  }
+
+  @Test
   void aLimitCountsEachElement() {
     Hits uneven =
         new Hits(List.of(new Hit(1, "", Colour.RED), new Hit(2, "x".repeat(5000), Colour.RED)));

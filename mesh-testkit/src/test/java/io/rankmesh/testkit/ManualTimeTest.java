@@ -10,7 +10,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Ask;
-import io.rankmesh.Gathered;
 import io.rankmesh.Reply;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.service.ServiceSpec;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The asks of a {@link TestActorMesh} whose kit has Akka's {@link ManualTime}. */
@@ -137,31 +137,67 @@ class ManualTimeTest {
     assertThat(replies.getLast().toString()).contains("no member has replied for 10000 ms");
   }
 
+  enum Caller {
+    WAITS,
+    CANCELS,
+    THROWS,
+    HAS_AN_IDLE_TIMEOUT;
+
+    CompletableFuture<?> send(Ask<String> ask) {
+      return switch (this) {
+        case WAITS, CANCELS -> ask.gather();
+        case THROWS ->
+            ask.stream((_, _) -> {
+              throw new IllegalStateException("enough");
+            });
+        case HAS_AN_IDLE_TIMEOUT -> ask.withIdleTimeout(Duration.ofMillis(100)).gather();
+      };
+    }
+  }
+
   @Test
+  void cancelledAsksCountNoLongerThanUntilTheirReplies() {
+    for (int sent = 0; sent < 1000; sent++) {
+      CompletableFuture<?> result = ask(index.handle().at(0)).one();
+      Get request = received(0);
+      result.cancel(false);
+      request.replyTo().tell("late");
+    }
+
+    Waiting.get(index.handle().at(0).deliver(new Get(kit.system().ignoreRef())));
+  }
+
+  @ParameterizedTest
+  @EnumSource
   @DisplayName("asks that a member leaves open count towards the limit, but only for that member")
-  void openAsksOverflow() {
-    List<CompletableFuture<Gathered<String>>> open = new ArrayList<>();
-    for (int sent = 0; sent < 200; sent++) {
-      open.add(ask(index.handle()).gather());
+  void openAsksOverflow(Caller caller) {
+    List<CompletableFuture<?>> open = new ArrayList<>();
+    for (int sent = 0; sent < 128; sent++) {
+      CompletableFuture<?> result = caller.send(ask(index.handle()));
+      open.add(result.handle((_, _) -> null));
       received(0);
-      received(1).replyTo().tell("healthy");
+      Get healthy = received(1);
+      if (caller == Caller.CANCELS) {
+        result.cancel(false);
+      }
+      healthy.replyTo().tell("healthy");
     }
     time.timePasses(Duration.ofSeconds(1));
 
-    Waiting.until(
-        "a refusal",
-        () -> {
-          CompletableFuture<Done> outcome =
-              index.handle().at(0).deliver(new Get(kit.system().ignoreRef()));
-          Throwable failure = Waiting.get(outcome.handle((_, thrown) -> thrown));
-          return failure != null && failure.getMessage().contains("queue-bytes");
-        });
+    Waiting.until("a refusal", this::isRefused);
     CompletableFuture<String> other = ask(index.handle().at(1)).one();
     received(1).replyTo().tell("served");
     assertThat(Waiting.get(other)).isEqualTo("served");
 
     time.timePasses(TIMEOUT);
     open.forEach(Waiting::get);
-    Waiting.get(index.handle().at(0).deliver(new Get(kit.system().ignoreRef())));
+    Waiting.until("room", () -> !isRefused());
+  }
+
+  private boolean isRefused() {
+    CompletableFuture<Done> outcome =
+        index.handle().at(0).deliver(new Get(kit.system().ignoreRef()));
+    Throwable failure = Waiting.get(outcome.handle((_, thrown) -> thrown));
+    return failure != null && failure.getMessage().contains("queue-bytes");
   }
 }

@@ -17,10 +17,6 @@ final class OngoingAsks {
     this.limit = limit;
   }
 
-  boolean isLimited() {
-    return limit.isPresent();
-  }
-
   boolean isFull() {
     return limit.isPresent() && ongoing.size() >= limit.getAsInt();
   }

@@ -29,12 +29,6 @@ public final class OpenRequests {
   /** How long a port listens for the reply to an ask that has timed out. */
   private static final Duration LATE_REPLY = Duration.ofMinutes(5);
 
-  /**
-   * The most cancelled requests that stay open. They can show that the actor hangs, but count
-   * towards no limit of their callers.
-   */
-  private static final int MAX_CANCELLED = 1024;
-
   final Router router;
   final ActorId actor;
   final Replies.Lanes lanes;
@@ -48,7 +42,6 @@ public final class OpenRequests {
 
   private final LinkedProc proc;
   private final Set<Request> open = ConcurrentHashMap.newKeySet();
-  private final Set<Request> cancelled = ConcurrentHashMap.newKeySet();
   private volatile long sweptAt;
   private volatile long nextWarningAt;
   private volatile boolean hasReplied;
@@ -80,18 +73,6 @@ public final class OpenRequests {
   void remove(Request request) {
     open.remove(request);
     ongoing.remove(request);
-    cancelled.remove(request);
-  }
-
-  /** Returns whether a request that has begun stays open, although its caller has cancelled it. */
-  boolean keepsCancelled(Request request) {
-    if (cancelled.size() >= MAX_CANCELLED && !ongoing.isLimited()) {
-      return false;
-    }
-    if (cancelled.add(request) && !request.isOpen()) {
-      cancelled.remove(request);
-    }
-    return true;
   }
 
   void closeOverdue(long now) {

@@ -180,9 +180,6 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
       if (notice.isOvertaken().orElse(false) && isOpen() && isOwed()) {
         port.unanswered.onOvertaken(type, router.nanos());
       }
-      if (hasBegun && !port.keepsCancelled(this)) {
-        close("cancelled");
-      }
     } else if (isSettled.compareAndSet(false, true)) {
       try {
         send(reply);

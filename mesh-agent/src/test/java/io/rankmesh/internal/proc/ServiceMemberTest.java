@@ -21,7 +21,6 @@ import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.host.service.Preparations;
 import io.rankmesh.internal.messaging.OngoingWork;
 import io.rankmesh.internal.messaging.Receivers;
-import io.rankmesh.internal.messaging.Router;
 import io.rankmesh.internal.proc.TestCaster.Answers;
 import io.rankmesh.internal.proc.service.MemberSetup;
 import io.rankmesh.internal.proc.service.MemberSetup.State;
@@ -331,19 +330,6 @@ class ServiceMemberTest {
 
     inPool("b");
     assertThat(causeOf(cancelled)).isInstanceOf(FailureCause.MemberUnavailable.class);
-  }
-
-  @Test
-  @DisplayName("cancelled asks that a member never answers don't pile up until their timeout")
-  void cancelledAsksAreForgotten() {
-    start(declare(worker()));
-    for (int asked = 0; asked < 2000; asked++) {
-      Answers answers = ask("unanswered");
-      handled.expectMessage("unanswered");
-      answers.cancel(member);
-    }
-
-    assertThat(Router.get(node.kit.system()).progress(SERVICE)).hasSizeBetween(1000, 1100);
   }
 
   @Test

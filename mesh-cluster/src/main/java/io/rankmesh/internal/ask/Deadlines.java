@@ -44,6 +44,10 @@ final class Deadlines {
             : "did not reply within " + timeout.toMillis() + " ms");
   }
 
+  long timeoutAt() {
+    return sentAt + timeout.toNanos();
+  }
+
   private long remainingOfTimeout(long now) {
     return timeout.toNanos() - (now - sentAt);
   }

@@ -64,6 +64,7 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
   private final Executor callbacks = Trace.current().wrap(Callbacks.threads());
 
   private @Nullable Deadlines deadlines; // set before the first event is handled
+  private Optional<AbandonedAsk> abandoned = Optional.empty();
   private boolean hasLasted;
   private boolean hasTimedOut;
   private boolean hasResult;
@@ -184,6 +185,7 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
         losses.onFailure(failure);
         deadlines().onReply(clock.getAsLong());
       });
+      events.execute(() -> abandoned.ifPresent(rest -> rest.accept(failure)));
     } else {
       world
           .controlPlaneClient()
@@ -259,6 +261,7 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
     }
     hasTimedOut = true;
     losses.release();
+    abandonOutstanding();
     for (int position : state.outstanding()) {
       if (sent.receipt(position).withdraw()) {
         world.router().onExpired(receivers.member(position));
@@ -283,7 +286,10 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
   @Override
   public void enqueue(Runnable change) {
     reader.stopDeferring();
-    events.execute(() -> apply(change));
+    events.execute(() -> {
+      apply(change);
+      abandoned.ifPresent(reader::drainTo);
+    });
   }
 
   /**
@@ -317,10 +323,24 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
         endIfComplete();
       }
     } catch (Throwable e) { // Kotlin and Scala also throw checked exceptions
-      if (!hasEnded.get()) {
-        fanout.abort();
+      try {
+        if (!hasEnded.get()) {
+          fanout.abort();
+          abandonOutstanding();
+        }
+      } finally { // the scheduler may have terminated
+        fail(Throwables.readable(e), Runnable::run);
       }
-      fail(Throwables.readable(e), Runnable::run);
+    }
+  }
+
+  /** Keeps counting the requests that have no reply, unless their timeout has passed. */
+  private void abandonOutstanding() {
+    if (!state.isComplete()
+        && abandoned.isEmpty()
+        && deadlines().timeoutAt() - clock.getAsLong() > 0) {
+      abandoned = Optional.of(new AbandonedAsk(world, clock, id, receivers));
+      abandoned.get().await(state.outstanding(), deadlines().timeoutAt());
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +70,14 @@ final class ReplyReader<R> {
       }
     }
     return hasRead;
+  }
+
+  /** Passes the queued replies on without reading them, and defers no further ones. */
+  void drainTo(Consumer<Object> other) {
+    stopDeferring();
+    for (MessageEnvelope reply = unread.poll(); reply != null; reply = unread.poll()) {
+      other.accept(reply);
+    }
   }
 
   private Object read(MessageEnvelope reply) {

@@ -52,6 +52,7 @@ final class ValueCopier {
   private static final int OBJECT_BYTES = 16;
 
   private static final int FIELD_BYTES = 8;
+  private static final int STRING_BYTES = 40;
 
   private static final Set<Class<?>> SCALARS =
       Set.of(
@@ -131,7 +132,7 @@ final class ValueCopier {
 
   private @Nullable Object copyOf(@Nullable Object value) {
     if (value instanceof String text) {
-      count(OBJECT_BYTES + text.length());
+      count(STRING_BYTES + text.length());
       return value;
     } else if (value == null) {
       return null;
@@ -152,7 +153,10 @@ final class ValueCopier {
 
   private static Plan planFor(Class<?> type) {
     if (isScalar(type)) {
-      return (value, _) -> value;
+      return (value, copier) -> {
+        copier.count(OBJECT_BYTES);
+        return value;
+      };
     } else if (type == Payload.class) {
       return (value, copier) -> {
         copier.count(((Payload) value).size());
