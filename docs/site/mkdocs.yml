@@ -40,6 +40,7 @@ nav:
       - Services:
           - docs/how-to/embed.md
           - docs/how-to/build-a-service.md
+          - docs/how-to/query-a-service.md
           - docs/how-to/run-a-service.md
           - docs/how-to/change-a-schema.md
           - docs/how-to/elect-a-leader.md

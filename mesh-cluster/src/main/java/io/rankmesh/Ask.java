@@ -2,13 +2,11 @@ package io.rankmesh;
 
 import akka.Done;
 import io.rankmesh.internal.ask.AskMessages;
-import io.rankmesh.internal.ask.AskTimeout;
 import io.rankmesh.internal.ask.ReplySink;
 import io.rankmesh.internal.service.ShardReceivers;
 import io.rankmesh.topology.ValueMesh;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BinaryOperator;
@@ -33,6 +31,8 @@ import java.util.function.Function;
  * timeout} left. In a lasting overload, all members skip the same asks, so that the others get
  * complete results. A skipped request fails with {@link io.rankmesh.actor.FailureCause.Overloaded}.
  *
+ * <p>If a query takes several asks, put them {@linkplain #in into one session}.
+ *
  * <p>If you cancel the future that a method of this class has returned, the members that have not
  * begun the request skip it.
  *
@@ -43,26 +43,35 @@ import java.util.function.Function;
  */
 public final class Ask<R> {
   private final ActorMesh<?> mesh;
+  private final int size;
   private final AskMessages<?, R> messages;
-  private final AskTimeout timeout;
-  private final Optional<AskTimeout> idleTimeout;
-  private final boolean isReplicaRead;
+  private final AskOptions options;
 
-  Ask(ActorMesh<?> mesh, AskMessages<?, R> messages, AskTimeout timeout) {
-    this(mesh, messages, timeout, Optional.empty(), false);
+  /**
+   * @param size that of the mesh, or 0 to ask none of its members
+   */
+  Ask(ActorMesh<?> mesh, int size, AskMessages<?, R> messages, AskOptions options) {
+    this.mesh = mesh;
+    this.size = size;
+    this.messages = messages;
+    this.options = options;
   }
 
-  private Ask(
-      ActorMesh<?> mesh,
-      AskMessages<?, R> messages,
-      AskTimeout timeout,
-      Optional<AskTimeout> idleTimeout,
-      boolean isReplicaRead) {
-    this.mesh = mesh;
-    this.messages = messages;
-    this.timeout = timeout;
-    this.idleTimeout = idleTimeout;
-    this.isReplicaRead = isReplicaRead;
+  private Ask<R> with(AskOptions changed) {
+    return new Ask<>(mesh, size, messages, changed);
+  }
+
+  Ask<R> toNobody() {
+    return new Ask<>(mesh, 0, messages, options);
+  }
+
+  /**
+   * Returns a copy that is part of a session. Its timeout is the time that the session has left,
+   * unless {@link #withTimeout} sets a shorter one. After the deadline, nothing is sent, and each
+   * member fails with {@link io.rankmesh.actor.FailureCause.NoReply}.
+   */
+  public Ask<R> in(Session session) {
+    return with(options.in(session));
   }
 
   /**
@@ -72,7 +81,7 @@ public final class Ask<R> {
    * @param total positive, at most 10 days
    */
   public Ask<R> withTimeout(Duration total) {
-    return new Ask<>(mesh, messages, AskTimeout.fixed(total), idleTimeout, isReplicaRead);
+    return with(options.withTimeout(total));
   }
 
   /**
@@ -81,7 +90,7 @@ public final class Ask<R> {
    * @param idle must be positive
    */
   public Ask<R> withIdleTimeout(Duration idle) {
-    return new Ask<>(mesh, messages, timeout, Optional.of(AskTimeout.fixed(idle)), isReplicaRead);
+    return with(options.withIdleTimeout(idle));
   }
 
   /**
@@ -110,7 +119,7 @@ public final class Ask<R> {
    */
   public Ask<R> asReplicaRead() {
     mesh.requireService("asReplicaRead");
-    return new Ask<>(mesh, messages, timeout, idleTimeout, true);
+    return with(options.asReplicaRead());
   }
 
   /**
@@ -122,9 +131,9 @@ public final class Ask<R> {
    *     ActorMesh#at}
    */
   public CompletableFuture<R> one() {
-    if (mesh.size() != 1) {
+    if (size != 1) {
       throw new IllegalStateException(
-          mesh + " has " + mesh.size() + " members: choose one with at(rank) or forKey(key)");
+          mesh + " has " + size + " members: choose one with at(rank) or forKey(key)");
     }
 
     return ask(ReplySink.one());
@@ -134,19 +143,14 @@ public final class Ask<R> {
   StreamWindow.Sent<ValueMesh<R>> sendAsElement() {
     AtomicLong sizeBytes = new AtomicLong();
     CompletableFuture<ValueMesh<R>> replies =
-        new Ask<>(
-                mesh,
-                new AskMessages.Measured<>(messages, sizeBytes::set),
-                timeout,
-                idleTimeout,
-                isReplicaRead)
+        new Ask<>(mesh, size, new AskMessages.Measured<>(messages, sizeBytes::set), options)
             .values(values -> values);
     return new StreamWindow.Sent<>(sizeBytes.get(), replies);
   }
 
   /** Collects the reply or failure of every member. */
   public CompletableFuture<Gathered<R>> gather() {
-    return ask(ReplySink.gather(mesh.size(), all -> all));
+    return ask(ReplySink.gather(size, all -> all));
   }
 
   /**
@@ -158,11 +162,13 @@ public final class Ask<R> {
    */
   public CompletableFuture<List<ReplicaReply<R>>> gatherReplicas() {
     ShardReceivers shards = mesh.requireService("gatherReplicas");
-    if (isReplicaRead) {
+    if (options.isReplicaRead()) {
       throw new IllegalStateException(
           mesh + ": a read asks only one replica of each shard; remove asReplicaRead()");
     }
-    return sender().gatherReplicas(shards);
+    return size == 0
+        ? CompletableFuture.completedFuture(List.of())
+        : sender().gatherReplicas(shards);
   }
 
   /**
@@ -203,15 +209,15 @@ public final class Ask<R> {
   }
 
   private <T> CompletableFuture<T> values(Function<ValueMesh<R>, T> result) {
-    return ask(ReplySink.gather(mesh.size(), all -> result.apply(all.valuesOrThrow())));
+    return ask(ReplySink.gather(size, all -> result.apply(all.valuesOrThrow())));
   }
 
   private <T> CompletableFuture<T> ask(ReplySink<R, T> replies) {
-    return sender().send(replies, isReplicaRead);
+    return size == 0 ? CompletableFuture.completedFuture(replies.result()) : sender().send(replies);
   }
 
   private AskSender<R> sender() {
-    return new AskSender<>(mesh, messages, timeout, idleTimeout.orElse(timeout));
+    return new AskSender<>(mesh, messages, options);
   }
 
   /** Receives replies as they arrive. Called with one reply at a time. */

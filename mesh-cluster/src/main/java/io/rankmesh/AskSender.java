@@ -8,9 +8,12 @@ import io.rankmesh.internal.ask.Gather;
 import io.rankmesh.internal.ask.RepeatableMessages;
 import io.rankmesh.internal.ask.ReplySink;
 import io.rankmesh.internal.ask.TerminationSink;
+import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.messaging.Receivers;
+import io.rankmesh.internal.messaging.SessionHeader;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
+import io.rankmesh.internal.service.Affinity;
 import io.rankmesh.internal.service.EarlyMessages;
 import io.rankmesh.internal.service.ReplicaBroadcast;
 import io.rankmesh.internal.service.ReplicaRead;
@@ -27,8 +30,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /** Sends an {@link Ask} to the current receivers of its mesh. */
-record AskSender<R>(
-    ActorMesh<?> mesh, AskMessages<?, R> messages, AskTimeout timeout, AskTimeout idleTimeout) {
+final class AskSender<R> {
+  private final ActorMesh<?> mesh;
+  private final AskMessages<?, R> messages;
+  private final AskOptions options;
+  private final AskTimeout timeout;
+  private final Optional<SessionHeader> header;
+
+  AskSender(ActorMesh<?> mesh, AskMessages<?, R> messages, AskOptions options) {
+    this.mesh = mesh;
+    this.messages = messages;
+    this.options = options;
+    Optional<AskTimeout> ofSession =
+        options.session().flatMap(session -> session.state.timeoutInsteadOf(options.timeout()));
+    ClientSettings settings = mesh.world().settings();
+    this.timeout =
+        ofSession
+            .or(options::timeout)
+            .orElseGet(() -> new AskTimeout(settings.askTimeout(), settings.timeoutPerMib()));
+    this.header =
+        options.session().map(it -> it.state.header(it.priority, it.key, ofSession.isPresent()));
+  }
+
   /** How the requests go out, and where their replies go. */
   private record Route<R, T>(Fanout fanout, ReplySink<R, T> sink) {}
 
@@ -38,18 +61,23 @@ record AskSender<R>(
   }
 
   /** Gives the sink one result for each rank or shard. */
-  <T> CompletableFuture<T> send(ReplySink<R, T> replies, boolean isReplicaRead) {
+  <T> CompletableFuture<T> send(ReplySink<R, T> replies) {
     ReplySink<R, T> result = new TerminationSink<>(mesh.world().lifetime(), replies);
     return send((receivers, observed) -> {
       if (mesh.shards.isEmpty()) {
         return new Route<>(Fanout.ALL, observed.apply(result));
       }
       ReplySink<R, T> sink = mesh.shards.get().namingShards(observed.apply(result));
-      if (isReplicaRead) {
+      if (options.isReplicaRead()) {
         ServiceClient service = mesh.shards.get().service();
         ReplicaRead<R, T> read =
             new ReplicaRead<>(
-                receivers, service::replicasOf, service::servingNode, service::isFailing, sink);
+                receivers,
+                service::replicasOf,
+                service::servingNode,
+                service::isFailing,
+                affinity(service),
+                sink);
         return new Route<>(read, read);
       } else if (!receivers.hasReplicas()) {
         return new Route<>(Fanout.ALL, sink);
@@ -70,7 +98,20 @@ record AskSender<R>(
     });
   }
 
+  private Affinity affinity(ServiceClient service) {
+    return options
+        .session()
+        .map(it -> it.state.replicas().of(service.id(), service.layout(), it.key))
+        .orElse(Affinity.NONE);
+  }
+
   private <T> CompletableFuture<T> send(Routing<R, T> routing) {
+    return options.session().isEmpty()
+        ? sendInOrder(routing)
+        : options.session().get().state.run(() -> sendInOrder(routing));
+  }
+
+  private <T> CompletableFuture<T> sendInOrder(Routing<R, T> routing) {
     Optional<ActorId> sender = LocalProcs.currentActor();
     Optional<EarlyMessages> early = mesh.early();
     if (early.isEmpty()) {
@@ -98,6 +139,9 @@ record AskSender<R>(
     Route<R, T> route =
         routing.to(receivers, sink -> telemetry.isEmpty() ? sink : telemetry.get().ofResult(sink));
     ReplySink<R, T> sink = route.sink();
+    if (options.session().isPresent()) {
+      sink = options.session().get().state.observing(sink);
+    }
     if (attempt.isPresent()) {
       attempt.get().whenReplaced(() -> telemetry.ifPresent(AskTelemetry::onReplaced));
       sink = new UnlessReplaced<>(attempt.get(), sink);
@@ -113,8 +157,9 @@ record AskSender<R>(
             receivers,
             wrap.apply(request),
             timeout,
-            idleTimeout,
+            options.idleTimeout().orElse(timeout),
             attempt.map(EarlyMessages.Attempt::waited).orElse(Duration.ZERO),
+            header,
             sender,
             route.fanout(),
             sink,

@@ -15,6 +15,7 @@ import akka.stream.javadsl.Source;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Ask;
 import io.rankmesh.Gathered;
+import io.rankmesh.KeyedSlice;
 import io.rankmesh.ReplicaReply;
 import io.rankmesh.Reply;
 import io.rankmesh.actor.CastPoint;
@@ -27,6 +28,7 @@ import io.rankmesh.service.ServiceSpec;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Point;
 import io.rankmesh.topology.Selection;
+import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +44,7 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The handle of a service of four shards, each of which loads its part of 300 keys. */
 class ShardsTest {
@@ -63,6 +66,8 @@ class ShardsTest {
   record Describe(int argument, ActorRef<String> replyTo) implements Command {}
 
   record Identify(ActorRef<StatusReply<String>> replyTo) implements Command {}
+
+  record Lookup(List<String> keys, ActorRef<StatusReply<String>> replyTo) implements Command {}
 
   record Note() implements Command {}
 
@@ -100,6 +105,15 @@ class ShardsTest {
                     corrupt.contains(name)
                         ? StatusReply.error("corrupt")
                         : StatusReply.success(name));
+        case Lookup it -> {
+          casts.add(name);
+          it.replyTo()
+              .tell(
+                  corrupt.contains(name)
+                      ? StatusReply.error("corrupt")
+                      : StatusReply.success(
+                          String.join(" ", it.keys().stream().filter(keys::contains).toList())));
+        }
         case Note _ -> casts.add(name);
       }
       return Behaviors.same();
@@ -108,6 +122,59 @@ class ShardsTest {
 
   private static Ask<String> identify(ActorMesh<Command> members) {
     return members.askWithStatus(String.class, Identify::new);
+  }
+
+  private static List<String> keysOfShards(int... shards) {
+    Shape shape = Shape.parse("row=2,part=2");
+    return KEYS.stream()
+        .filter(key -> IntStream.of(shards).anyMatch(shard -> shard == shape.rankOfKey(key)))
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "2", "0 3", "1 2 3", "0 1 2 3"})
+  @DisplayName("AM-22: a multi-get gives each shard its own keys, and asks no shard that has none")
+  void aMultiGetAsksOnlyTheShardsOfItsKeys(String numbers) {
+    int[] shards = numbers.chars().filter(Character::isDigit).map(digit -> digit - '0').toArray();
+    ActorMesh<Command> index = start(spec -> spec.withReplicas(2)).handle();
+    KeyedSlice<String, Command> keyed = index.forKeys(keysOfShards(shards));
+
+    var found =
+        get(keyed.askWithStatus(String.class, Lookup::new).gather()).valuesOrThrow().values();
+
+    assertThat(keyed.groups())
+        .isEqualTo(IntStream.of(shards).mapToObj(ShardsTest::keysOfShards).toList());
+    assertThat(found)
+        .isEqualTo(keyed.groups().stream().map(keys -> String.join(" ", keys)).toList());
+    assertThat(casts).hasSize(2 * shards.length);
+  }
+
+  @Test
+  @DisplayName("AM-22: a multi-get avoids a replica that replies with errors")
+  void aMultiGetHidesAFaultyReplica() {
+    ActorMesh<Command> index = start(spec -> spec.withReplicas(2)).handle();
+    Ask<String> read =
+        index.forKeys(keysOfShards(0, 3)).askWithStatus(String.class, Lookup::new).asReplicaRead();
+    corrupt.add("3/1");
+
+    assertThat(Stream.generate(() -> get(read.gather()).failures()).limit(20))
+        .allMatch(List::isEmpty);
+
+    corrupt.add("3/0");
+    assertThat(get(read.gather()).replies().get(1))
+        .isInstanceOfSatisfying(
+            Reply.Failure.class, failure -> assertThat(failure.rank()).isEqualTo(3));
+  }
+
+  @Test
+  void aMultiGetRoutesItemsByTheirKeysAndRefusesForeignOnes() {
+    ActorMesh<Command> row = start(spec -> spec).handle().slice("row", 1);
+    List<String> own = keysOfShards(2, 3);
+
+    var byIndex = row.forKeys(IntStream.range(0, own.size()).boxed().toList(), own::get);
+
+    assertThat(byIndex.groups().getLast().stream().map(own::get)).isEqualTo(keysOfShards(3));
+    assertThatThrownBy(() -> row.forKeys(KEYS)).hasMessageContaining("which this slice lacks");
   }
 
   static Stream<Named<UnaryOperator<ServiceSpec<Command>>>> replicas() {

@@ -58,6 +58,13 @@ final class AskLog {
         .toList();
   }
 
+  /** Returns the name of a message's class, or what its serializer calls that class. */
+  static String typeOf(MessageBody body) {
+    return body.type() == Object.class
+        ? body.payload().orElseThrow().manifest()
+        : body.type().getName();
+  }
+
   /** The request of an ask to one rank. */
   static final class Entry {
     private final Ask ask;
@@ -92,15 +99,11 @@ final class AskLog {
     @Nullable Entry last;
 
     Ask(MessageEnvelope request, long now) {
-      MessageBody body = request.body();
       this.replyTo = request.headers().replyTo().orElseThrow();
       this.first = request.destination().owner();
       this.caller = request.sender();
       this.arrivedAt = now;
-      this.type =
-          body.type() == Object.class
-              ? body.payload().orElseThrow().manifest()
-              : body.type().getName();
+      this.type = typeOf(request.body());
     }
 
     boolean isToAgents() {

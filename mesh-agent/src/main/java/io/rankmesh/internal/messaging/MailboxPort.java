@@ -148,7 +148,7 @@ public final class MailboxPort implements InboundPort {
 
   private Optional<FailureCause> forward(Arrival arrival) {
     try {
-      begin(arrival, read(arrival, UNGUARDED))
+      begin(arrival, read(arrival, UNGUARDED), router.nanos())
           .ifPresent(delivery -> {
             requests.closeOverdue(router.nanos());
             Trace.Scope trace = delivery.trace().enter(); // a Java agent passes it on
@@ -183,7 +183,7 @@ public final class MailboxPort implements InboundPort {
     return new CannotDeserialize(String.valueOf(error.getMessage()));
   }
 
-  private Optional<Delivery> begin(Arrival arrival, Object content) {
+  private Optional<Delivery> begin(Arrival arrival, Object content, long now) {
     Request request = arrival.request;
     if (!arrival.claim()) {
       if (request != null) {
@@ -192,7 +192,7 @@ public final class MailboxPort implements InboundPort {
       return Optional.empty();
     }
     if (request != null) {
-      request.onDelivered(Trace.of(arrival.envelope.headers().labels()));
+      request.onDelivered(arrival, now);
     }
     arrival.confirm();
     if (isClosed) { // a concurrent close() may have missed the request
@@ -272,11 +272,13 @@ public final class MailboxPort implements InboundPort {
         }
         return Optional.empty();
       }
-      Optional<Delivery> delivery = queue.remove(next) ? begin(next, content) : Optional.empty();
+      long now = next.request == null ? 0 : router.nanos(); // only asks need the time
+      Optional<Delivery> delivery =
+          queue.remove(next) ? begin(next, content, now) : Optional.empty();
       if (delivery.isEmpty()) {
         actor.onMissed();
       }
-      return delivery.filter(_ -> next.request == null || next.request.admit(next));
+      return delivery.filter(_ -> next.request == null || next.request.admit(now));
     }
 
     @Override

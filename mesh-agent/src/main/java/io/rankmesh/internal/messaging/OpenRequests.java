@@ -2,6 +2,7 @@ package io.rankmesh.internal.messaging;
 
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.LinkedProc;
+import io.rankmesh.internal.messaging.shedding.LoadShedder;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.service.ServiceSpec;
 import io.rankmesh.topology.ActorId;

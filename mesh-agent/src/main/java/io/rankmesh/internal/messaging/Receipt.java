@@ -25,6 +25,11 @@ public interface Receipt {
     return false;
   }
 
+  /** Returns the incarnation of the rank to which the request was last sent, if it is tracked. */
+  default long incarnation() {
+    return 0;
+  }
+
   /** Prevents any further attempt to send the request. Returns true if it is undelivered. */
   default boolean withdraw() {
     return false;

@@ -14,6 +14,7 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.event.LogSource;
 import akka.event.Logging;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -105,7 +106,21 @@ public final class ReplyRefs {
 
   /** Passes a message to the handler of a name on this node. */
   void tell(String name, Object message) {
-    handlers.getOrDefault(name, late -> {}).accept(message);
+    handler(name).accept(message);
+  }
+
+  Consumer<Object> handler(String name) {
+    return handlers.getOrDefault(name, late -> {});
+  }
+
+  /** Returns the reply references of the node, if this is one of them. */
+  static Optional<ReplyRefs> ownerOf(ActorRef<?> ref) {
+    ActorPath parent = ref.path().parent();
+    return parent.name().equals(NAME)
+            && Adapter.toClassic(ref) instanceof InternalActorRef internal
+            && internal.provider().resolveActorRef(parent) instanceof Parent directory
+        ? Optional.of(directory.owner())
+        : Optional.empty();
   }
 
   /** Returns the open handlers that are instances of a class. */
@@ -138,6 +153,10 @@ public final class ReplyRefs {
           directory,
           provider.tempContainer(),
           Logging.withMarker(system, NAME, LogSource.fromString()));
+    }
+
+    ReplyRefs owner() {
+      return ReplyRefs.this;
     }
 
     @Override

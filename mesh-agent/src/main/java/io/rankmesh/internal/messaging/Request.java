@@ -2,10 +2,12 @@ package io.rankmesh.internal.messaging;
 
 import static java.util.Objects.requireNonNullElse;
 
+import akka.Done;
 import akka.pattern.StatusReply;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.internal.link.core.Outgoing;
-import io.rankmesh.internal.messaging.LoadShedder.Turn;
+import io.rankmesh.internal.messaging.shedding.AskKind;
+import io.rankmesh.internal.messaging.shedding.LoadShedder.Turn;
 import io.rankmesh.internal.protocol.AskCancelled;
 import io.rankmesh.internal.protocol.AskFailure;
 import io.rankmesh.internal.protocol.ReturnedMessage;
@@ -15,6 +17,7 @@ import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +42,8 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
   private final ReplyAddress replyTo;
   private final String name;
   private final long arrivedAt;
+  private final SessionHeader session;
+  private final AskKind kind;
   private final AtomicBoolean isSettled = new AtomicBoolean();
   private volatile boolean hasBegun;
   private volatile boolean isCancelled;
@@ -48,6 +53,8 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
   private volatile OngoingWork.@Nullable Piece work; // null unless a late reply matters
   private Class<?> type = Object.class; // these two are written before hasBegun
   private Trace trace = Trace.NONE;
+  private long sessionStartedAt; // written before hasBegun
+  private @Nullable CompletableFuture<Done> cancelled; // guarded by this; null until needed
   private int slot = -1;
   private long begunAt; // written before the actor gets the reply reference
 
@@ -59,6 +66,11 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
     this.name = ReplyRefs.nameOf(replyTo.ask(), rank);
     this.arrivedAt = now;
     this.logged = router.askLog().onRequest(envelope, now);
+    this.session = SessionHeader.of(envelope.headers().labels(), replyTo.ask());
+    long timeout = replyTo.timeout().toNanos();
+    this.kind =
+        port.shedder.onArrival(
+            AskLog.typeOf(envelope.body()), session.priority(), session.hasBegun(), timeout);
   }
 
   void listen() {
@@ -76,6 +88,7 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
 
   /** Closes a request that was returned to its sender, or will be sent again. */
   void onUndelivered() {
+    kind.onLeft();
     close("not delivered");
   }
 
@@ -87,7 +100,10 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
     onUndelivered();
   }
 
-  void onDelivered(Trace caller) {
+  void onDelivered(Arrival arrival, long now) {
+    kind.onLeft();
+    sessionStartedAt = now - (arrival.senderNanos(now) - replyTo.sentAtNanos());
+    Trace caller = Trace.of(arrival.envelope.headers().labels());
     trace = caller.hasSpansFor(type) ? startSpan(caller) : caller;
     hasBegun = true;
     port.add(this);
@@ -113,18 +129,18 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
    * Decides whether the actor handles the delivered request. If not, closes it, and tells a caller
    * that still waits.
    */
-  boolean admit(Arrival arrival) {
-    long now = router.nanos();
+  boolean admit(long now) {
     port.closeOverdue(now);
-    long waited = arrival.senderNanos(now) - replyTo.sentAtNanos();
+    long used = now - sessionStartedAt;
+    long waited = used - session.age();
     long timeout = replyTo.timeout().toNanos();
     if (isCancelled) {
-      skip(CANCELLED, waited < timeout);
+      skip(CANCELLED, used < timeout);
       return false;
     }
-    if (!port.shedder.admits(new Turn(type, replyTo.ask(), arrivedAt, waited, timeout), now)) {
+    if (!port.shedder.admits(new Turn(kind, session.seed(), session.age(), waited, timeout), now)) {
       port.onShed(now);
-      skip(new FailureCause.Overloaded(Duration.ofNanos(waited)), waited < timeout);
+      skip(new FailureCause.Overloaded(Duration.ofNanos(waited)), used < timeout);
       return false;
     }
     begunAt = now;
@@ -176,7 +192,7 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
   @Override
   public void accept(Object reply) {
     if (reply instanceof AskCancelled notice) {
-      isCancelled = true;
+      onCancelled();
       if (notice.isOvertaken().orElse(false) && isOpen() && isOwed()) {
         port.unanswered.onOvertaken(type, router.nanos());
       }
@@ -194,9 +210,31 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
     }
   }
 
+  private void onCancelled() {
+    isCancelled = true;
+    CompletableFuture<Done> awaited;
+    synchronized (this) {
+      awaited = cancelled;
+    }
+    if (awaited != null) {
+      awaited.complete(Done.getInstance());
+    }
+  }
+
+  synchronized CallerSession session() {
+    if (cancelled == null) {
+      cancelled = new CompletableFuture<>();
+      if (isCancelled) {
+        cancelled.complete(Done.getInstance());
+      }
+    }
+    return new CallerSession(
+        session, router::nanos, sessionStartedAt, replyTo.timeout(), cancelled);
+  }
+
   private void send(Object reply) {
     long now = router.nanos();
-    port.shedder.onReplied(type, begunAt, now);
+    port.shedder.onReplied(kind, begunAt, now);
     port.unanswered.onReply(now);
     if (isOverdue(now)) {
       trace().fail(TOO_LATE);

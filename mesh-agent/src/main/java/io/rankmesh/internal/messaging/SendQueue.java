@@ -195,6 +195,11 @@ public final class SendQueue {
     }
 
     @Override
+    public long incarnation() {
+      return read(_ -> to == null ? 0 : to.incarnation());
+    }
+
+    @Override
     public boolean withdraw() {
       return read(it -> it.withdraw(this, new MemberUnavailable("its ask has ended")));
     }

@@ -260,7 +260,8 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
                 perMib),
             new AskTimeout(Timeouts.limited(idleTimeout), perMib),
             /* waited= */ Duration.ZERO,
-            Optional.empty(),
+            /* session= */ Optional.empty(),
+            /* caller= */ Optional.empty(),
             Fanout.ALL,
             ReplySink.gather(agents.size(), all -> all),
             Optional.empty()));

@@ -68,12 +68,28 @@ public sealed interface AskMessages<M, R> {
       implements AskMessages<M, R> {
     @Override
     public Prepared prepare(Caller caller) {
-      return caller.forEach(message);
+      return caller.forEach(message, /* expectsStatus= */ false);
     }
 
     @Override
     public AskMessages<M, R> byGroup(IntUnaryOperator groupOf) {
       return new OfEach<>(
+          replies, (position, replyTo) -> message.apply(groupOf.applyAsInt(position), replyTo));
+    }
+  }
+
+  /** Like {@link OfEach}, for recipients that wrap their replies in a {@link StatusReply}. */
+  record EachWithStatus<M, R>(
+      Class<R> replies, BiFunction<Integer, ActorRef<StatusReply<R>>, M> message)
+      implements AskMessages<M, R> {
+    @Override
+    public Prepared prepare(Caller caller) {
+      return caller.forEach(message, /* expectsStatus= */ true);
+    }
+
+    @Override
+    public AskMessages<M, R> byGroup(IntUnaryOperator groupOf) {
+      return new EachWithStatus<>(
           replies, (position, replyTo) -> message.apply(groupOf.applyAsInt(position), replyTo));
     }
   }
@@ -136,7 +152,7 @@ public sealed interface AskMessages<M, R> {
      * Creates a message for each recipient. If all are {@link Template}s with the same slot, they
      * suit any node, and so are never created again.
      */
-    <R> Prepared forEach(BiFunction<Integer, ActorRef<R>, ?> message) {
+    <R> Prepared forEach(BiFunction<Integer, ActorRef<R>, ?> message, boolean expectsStatus) {
       Set<Optional<String>> slots = new CopyOnWriteArraySet<>();
       Cast cast =
           this.<R>withOwnRefs((position, replyTo) -> {
@@ -145,8 +161,7 @@ public sealed interface AskMessages<M, R> {
             return created;
           });
       Optional<String> slot = slots.size() == 1 ? slots.iterator().next() : Optional.empty();
-      return new Prepared(
-          slot.isPresent() ? cast.forAnyNode() : cast, slot, /* expectsStatus= */ false);
+      return new Prepared(slot.isPresent() ? cast.forAnyNode() : cast, slot, expectsStatus);
     }
 
     /** Creates each message with the reply reference that it will have on its recipient's node. */

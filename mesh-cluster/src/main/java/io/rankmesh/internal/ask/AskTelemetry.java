@@ -101,35 +101,33 @@ public final class AskTelemetry {
 
   /** Returns a sink that also reports the reply or failure of each rank that was asked. */
   <R, T> ReplySink<R, T> ofRanks(ReplySink<R, T> sink) {
-    return new Observing<>(sink) {
-      @Override
-      void observe(int position, Reply<R> reply) {
-        int rank = receivers.ranks()[position];
-        if (reply instanceof Reply.Failure<R> failure) {
-          if (!receivers.isDispensable(position)) {
-            span.addFailure(rank, failure.cause());
-            observers.forEach(observer -> observer.onFailure(rank, failure.cause()));
+    return ReplySink.observing(
+        sink,
+        (position, reply) -> {
+          int rank = receivers.ranks()[position];
+          if (reply instanceof Reply.Failure<R> failure) {
+            if (!receivers.isDispensable(position)) {
+              span.addFailure(rank, failure.cause());
+              observers.forEach(observer -> observer.onFailure(rank, failure.cause()));
+            }
+          } else {
+            long nanos = repliedAt[position] - sentAt[position];
+            observers.forEach(observer -> observer.onReply(rank, nanos));
           }
-        } else {
-          long nanos = repliedAt[position] - sentAt[position];
-          observers.forEach(observer -> observer.onReply(rank, nanos));
-        }
-      }
-    };
+        });
   }
 
   /** Returns a sink that also counts the replies of the result. A read has one for each shard. */
   public <R, T> ReplySink<R, T> ofResult(ReplySink<R, T> sink) {
-    return new Observing<>(sink) {
-      @Override
-      void observe(int position, Reply<R> reply) {
-        if (!(reply instanceof Reply.Failure<R> failure)) {
-          values++;
-        } else if (++failures == 1) {
-          firstFailure = failure.message();
-        }
-      }
-    };
+    return ReplySink.observing(
+        sink,
+        (position, reply) -> {
+          if (!(reply instanceof Reply.Failure<R> failure)) {
+            values++;
+          } else if (++failures == 1) {
+            firstFailure = failure.message();
+          }
+        });
   }
 
   /**
@@ -165,32 +163,6 @@ public final class AskTelemetry {
         span.fail(failure);
       }
       span.end();
-    }
-  }
-
-  private abstract static class Observing<R, T> implements ReplySink<R, T> {
-    private final ReplySink<R, T> sink;
-
-    Observing(ReplySink<R, T> sink) {
-      this.sink = sink;
-    }
-
-    abstract void observe(int position, Reply<R> reply);
-
-    @Override
-    public void onReply(int position, Reply<R> reply) {
-      observe(position, reply);
-      sink.onReply(position, reply);
-    }
-
-    @Override
-    public boolean onlyCollects() {
-      return sink.onlyCollects();
-    }
-
-    @Override
-    public T result() {
-      return sink.result();
     }
   }
 }

@@ -10,13 +10,18 @@ import java.util.Optional;
 final class Deadlines {
   private final Duration timeout;
   private final Duration idleTimeout;
-  private final long sentAt;
+  private final long startedAt;
+  private final boolean hasSession;
   private long activeAt;
 
-  Deadlines(Duration timeout, Duration idleTimeout, long sentAt) {
+  /**
+   * @param age how much of the timeout the session of the request had used before
+   */
+  Deadlines(Duration timeout, Duration idleTimeout, long sentAt, long age) {
     this.timeout = timeout;
     this.idleTimeout = idleTimeout;
-    this.sentAt = sentAt;
+    this.startedAt = sentAt - age;
+    this.hasSession = age > 0;
     this.activeAt = sentAt;
   }
 
@@ -41,14 +46,17 @@ final class Deadlines {
     return Optional.of(
         remainingOfTimeout(now) > 0
             ? "did not reply; no member has replied for " + idleTimeout.toMillis() + " ms"
-            : "did not reply within " + timeout.toMillis() + " ms");
+            : "did not reply within "
+                + timeout.toMillis()
+                + " ms"
+                + (hasSession ? " of the start of its session" : ""));
   }
 
   long timeoutAt() {
-    return sentAt + timeout.toNanos();
+    return startedAt + timeout.toNanos();
   }
 
   private long remainingOfTimeout(long now) {
-    return timeout.toNanos() - (now - sentAt);
+    return timeout.toNanos() - (now - startedAt);
   }
 }

@@ -56,6 +56,9 @@ public interface Fanout {
     /** Returns whether a member has acknowledged that it is handling its request. */
     boolean hasBegun(int position);
 
+    /** Returns the incarnation of the rank that has got a request. */
+    long incarnation(int position);
+
     /** Makes a request fail instead of being handled, unless its member has begun it. */
     void withdraw(int position);
 

@@ -15,6 +15,7 @@ import io.rankmesh.internal.messaging.Cast;
 import io.rankmesh.internal.messaging.Receipt;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.Router;
+import io.rankmesh.internal.messaging.SessionHeader;
 import io.rankmesh.internal.protocol.AskFailure;
 import io.rankmesh.internal.telemetry.Trace;
 import io.rankmesh.protocol.routing.MessageEnvelope;
@@ -75,6 +76,7 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
    * @param timeout maximum time for a reply
    * @param idleTimeout maximum time between two replies
    * @param waited how much of the timeouts has passed in an earlier attempt
+   * @param session empty unless the request is part of one
    * @param caller the actor that asks; empty if the caller is not an actor on a proc
    * @param telemetry empty if the request is neither traced nor observed
    */
@@ -84,6 +86,7 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
       AskTimeout timeout,
       AskTimeout idleTimeout,
       Duration waited,
+      Optional<SessionHeader> session,
       Optional<ActorId> caller,
       Fanout fanout,
       ReplySink<R, T> sink,
@@ -153,7 +156,9 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
     Duration timeout = request.timeout().forSize(bytes);
     long now = clock.getAsLong();
     long sentAt = now - request.waited().toNanos();
-    deadlines = new Deadlines(timeout, request.idleTimeout().forSize(bytes), sentAt);
+    long age = request.session().isPresent() ? request.session().get().age() : 0;
+    deadlines = new Deadlines(timeout, request.idleTimeout().forSize(bytes), sentAt, age);
+    hasTimedOut = deadlines.timeoutAt() - now <= 0;
     checkDeadlinesLater(now);
     if (deadlines.remaining(now) < OpenAsks.MOMENT.toNanos()) {
       timers.start();
@@ -164,12 +169,13 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
             id,
             messages.slot(),
             messages.expectsStatus(),
-            sentAt,
+            sentAt - age,
             timeout,
             request.timeout().isLongRunning());
     Cast cast = messages.cast();
     Labels trace = telemetry.isEmpty() ? Labels.none() : telemetry.get().onPrepared(cast.type());
-    return new Outlet(cast, request.caller().orElse(Router.CLIENT), trace, replyTo);
+    Labels labels = request.session().map(it -> it.addTo(trace)).orElse(trace);
+    return new Outlet(cast, request.caller().orElse(Router.CLIENT), labels, replyTo);
   }
 
   /** Receives a reply or a failure, on any thread. */
@@ -406,13 +412,13 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
   private final class Outlet implements Fanout.Outlet {
     private final Cast cast;
     private final ActorId caller;
-    private final Labels trace;
+    private final Labels labels;
     private final ReplyAddress replyTo;
 
-    Outlet(Cast cast, ActorId caller, Labels trace, ReplyAddress replyTo) {
+    Outlet(Cast cast, ActorId caller, Labels labels, ReplyAddress replyTo) {
       this.cast = cast;
       this.caller = caller;
-      this.trace = trace;
+      this.labels = labels;
       this.replyTo = replyTo;
     }
 
@@ -447,8 +453,10 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
         enqueue(() -> state.failOutstanding(known.end().get()));
         return;
       }
-      sent.send(cast, positions, caller, trace, replyTo);
-      known.notAlive().forEach(rank -> losses.check(rank.id()));
+      if (!hasTimedOut) {
+        sent.send(cast, positions, caller, labels, replyTo);
+        known.notAlive().forEach(rank -> losses.check(rank.id()));
+      }
     }
 
     @Override
@@ -459,6 +467,11 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
     @Override
     public boolean hasBegun(int position) {
       return sent.receipt(position).hasBegun();
+    }
+
+    @Override
+    public long incarnation(int position) {
+      return sent.receipt(position).incarnation();
     }
 
     @Override

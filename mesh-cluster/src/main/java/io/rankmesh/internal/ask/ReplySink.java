@@ -75,6 +75,27 @@ public interface ReplySink<R, T> {
     };
   }
 
+  /** Shows each reply to an observer before a sink gets it. */
+  static <R, T> ReplySink<R, T> observing(ReplySink<R, T> sink, ReplyConsumer<R> observer) {
+    return new ReplySink<>() {
+      @Override
+      public void onReply(int position, Reply<R> reply) {
+        observer.accept(position, reply);
+        sink.onReply(position, reply);
+      }
+
+      @Override
+      public boolean onlyCollects() {
+        return sink.onlyCollects();
+      }
+
+      @Override
+      public T result() {
+        return sink.result();
+      }
+    };
+  }
+
   /** Passes on each reply as it arrives. */
   static <R> ReplySink<R, Done> stream(ReplyConsumer<R> consumer) {
     return new ReplySink<>() {

@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Now and then, a replica that counts as failing gets a copy of a read. A member that has
  * stopped answering counts as hung until it answers again, and would otherwise get no chance to.
  * The read never waits for such a <em>probe</em>, and only its value counts.
+ *
+ * <p>A read with an {@link Affinity} leaves its preferred replica only if that fails or seems down.
  */
 public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
   /**
@@ -48,6 +50,7 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
   private final ReplicaGroups groups;
   private final IntFunction<Optional<String>> servingNode;
   private final IntPredicate isFailing;
+  private final Affinity affinity;
   private final ReplySink<R, T> sink;
   private final List<Shard> shards;
 
@@ -72,11 +75,13 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
       IntFunction<ReplicaSet> replicasOf,
       IntFunction<Optional<String>> servingNode,
       IntPredicate isFailing,
+      Affinity affinity,
       ReplySink<R, T> sink) {
     this.receivers = receivers;
     this.groups = receivers.groups().orElseThrow();
     this.servingNode = servingNode;
     this.isFailing = isFailing;
+    this.affinity = affinity;
     this.sink = sink;
     this.undecided = groups.count();
     this.shards = new ArrayList<>(undecided);
@@ -143,8 +148,8 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
         return;
       }
     }
-    if (reply instanceof Reply.Value && !shard.isDecided) { // from a probe
-      shard.decide(reply);
+    if (reply instanceof Reply.Value && !shard.isDecided && !shard.isPinned) { // from a probe
+      shard.answer(position, reply);
     }
   }
 
@@ -167,6 +172,9 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
     final List<Integer> untried;
     final List<Attempt> attempts = new ArrayList<>();
     boolean isDecided;
+
+    /** Whether the affinity has chosen the first replica. */
+    boolean isPinned;
 
     /** Whether a second replica has got the request, although the first may have handled it. */
     boolean isRepeated;
@@ -201,6 +209,7 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
           untried.remove(Integer.valueOf(rank));
           Attempt attempt = new Attempt(this, rank);
           attempts.add(attempt);
+          affinity.onChosen(rank);
           replicas.onSent(rank, attempt.sentAt);
           return Optional.of(attempt);
         }
@@ -221,7 +230,11 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
       serving.removeIf(rank -> !serves(rank));
       isPartlyServing = !serving.isEmpty() && serving.size() < untried.size();
       List<Integer> best = serving.isEmpty() ? untried : serving;
-      if (attempts.isEmpty()) {
+      List<Integer> preferred = attempts.isEmpty() || isPinned ? affinity.order(best) : List.of();
+      isPinned = !preferred.isEmpty();
+      if (isPinned && attempts.stream().noneMatch(Attempt::hasErred)) {
+        return replicas.firstHealthy(preferred, outlet().timeout(), outlet().now());
+      } else if (attempts.isEmpty()) {
         return replicas.choose(best, outlet().now());
       }
       List<Integer> elsewhere = serving.stream().filter(this::isOnAnotherNode).toList();
@@ -280,7 +293,7 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
         return false;
       }
       if (!replicas.seemsDown(late.rank, rank, outlet().timeout(), now)) {
-        return repeat(serves(rank) && !isRepeated && replicas.tryHedge(rank, now));
+        return repeat(!isPinned && serves(rank) && !isRepeated && replicas.tryHedge(rank, now));
       }
       // The next replica may serve by now, because this node's copy of the world can be stale.
       return outlet().hasBegun(late.position)
@@ -325,7 +338,12 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
       decide(new Reply.Failure<>(failures.get(0).rank(), failures.get(0).cause(), message));
     }
 
-    void decide(Reply<R> result) {
+    void answer(int position, Reply<R> value) {
+      affinity.onAnswered(receivers.ranks()[position], () -> outlet().incarnation(position));
+      decide(value);
+    }
+
+    private void decide(Reply<R> result) {
       isDecided = true;
       undecided--;
       for (Attempt attempt : open()) {
@@ -377,15 +395,21 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
               shard.replicas.onFault(other.rank, now);
             }
           }
-          shard.decide(reply);
+          shard.answer(position, reply);
         }
       } else if (hasErred() || isSkipped()) {
         shard.replicas.onReply(rank, latency, now);
-      } else if (hasThrown() || hasFailedWith(FailureCause.NoReply.class)) {
+      } else if (hasThrown() || hasTimedOut(now)) {
         shard.replicas.onFailure(rank, outlet().timeout(), now);
       } else {
         shard.replicas.onNotHandled(rank);
       }
+    }
+
+    /** A session may have left the replica too little time to blame it. */
+    private boolean hasTimedOut(long now) {
+      return hasFailedWith(FailureCause.NoReply.class)
+          && now - shard.attempts.getFirst().sentAt >= outlet().timeout() / 2;
     }
 
     boolean hasFailedAtMember() {

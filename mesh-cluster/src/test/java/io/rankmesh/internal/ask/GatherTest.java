@@ -387,6 +387,7 @@ class GatherTest {
             timeout,
             AskTimeout.fixed(idleTimeout),
             waited,
+            /* session= */ Optional.empty(),
             Optional.empty(),
             Fanout.ALL,
             sink,

@@ -8,11 +8,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureCause;
+import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.internal.service.SimulatedShard.Kind;
 import io.rankmesh.internal.service.SimulatedShard.Member;
 import io.rankmesh.internal.service.SimulatedShard.Read;
 import io.rankmesh.internal.service.SimulatedShard.State;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Random;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.DisplayName;
@@ -37,6 +41,50 @@ class ReplicaReadTest {
 
   private static long repeated(List<Read> reads) {
     return reads.stream().filter(read -> read.asked.size() > 1).count();
+  }
+
+  /** Gives each read a session of its own, all with one key. Returns the replica of that key. */
+  private Member useAKey() {
+    shard.affinities =
+        () ->
+            new SessionReplicas(/* seed= */ 0)
+                .of(new WorldId("index"), ServiceLayout.of(Shape.of(1)), OptionalInt.of(7));
+    return shard.members.get(shard.affinities.get().order(List.of(0, 1)).getFirst());
+  }
+
+  @Test
+  @DisplayName("AM-21: reads with a key stay with a replica that is merely slower")
+  void aKeyIsNotHedged() {
+    Member preferred = useAKey();
+    preferred.millis = read -> preferred.received % 10 == 0 ? 400 : 100;
+
+    assertThat(run(100, 500, GOOD)).allMatch(read -> read.isAnswered() && read.asked.size() == 1);
+    assertThat(preferred.received).isEqualTo(100);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {11, 250, 3000})
+  @DisplayName(
+      "AM-21: an unnoticed crash fails no read with a key, and the key returns to its replica")
+  void aKeyFailsOver(long interval) {
+    Member preferred = useAKey();
+    run(10, interval, GOOD);
+
+    preferred.state = State.SILENT;
+    assertThat(run(300, interval, GOOD)).allMatch(Read::isAnswered);
+
+    preferred.state = State.UP;
+    run(20, interval, GOOD);
+    assertThat(preferred.received).isEqualTo(20);
+  }
+
+  @Test
+  void aKeyLeavesAReplicaThatRepliesWithErrors() {
+    Member preferred = useAKey();
+    preferred.errs = read -> true;
+
+    assertThat(run(200, 20, GOOD)).allMatch(Read::isAnswered);
+    assertThat(preferred.received).isLessThan(20);
   }
 
   @Test

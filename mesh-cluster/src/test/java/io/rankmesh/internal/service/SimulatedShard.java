@@ -21,6 +21,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
@@ -29,6 +30,7 @@ final class SimulatedShard {
   static final long TIMEOUT = 1000;
 
   long timeout = TIMEOUT;
+  Supplier<Affinity> affinities = () -> Affinity.NONE;
 
   final List<Member> members = new ArrayList<>();
   final List<Read> reads = new ArrayList<>();
@@ -60,6 +62,7 @@ final class SimulatedShard {
     boolean isBelievedToLoad;
     boolean isBelievedToFail;
     int received;
+    long incarnation = 1;
     private long busyUntil;
   }
 
@@ -133,6 +136,7 @@ final class SimulatedShard {
                       .filter(member -> !member.isBelievedToFail)
                       .map(member -> member.node),
               rank -> members.get(rank).isBelievedToFail,
+              affinities.get(),
               ReplySink.<Integer>stream((shard, reply) -> {
                 result = reply;
                 latency = now - sentAt;
@@ -226,6 +230,11 @@ final class SimulatedShard {
       if (members.get(position).state == State.REFUSING) {
         event(0, () -> fail(position, new FailureCause.MemberUnavailable("withdrawn")));
       }
+    }
+
+    @Override
+    public long incarnation(int position) {
+      return members.get(position).incarnation;
     }
 
     @Override

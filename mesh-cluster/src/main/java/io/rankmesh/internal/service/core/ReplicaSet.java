@@ -119,6 +119,23 @@ public final class ReplicaSet {
             .thenComparing(this::replica, order));
   }
 
+  /**
+   * Returns the first of these replicas that is neither ejected nor silent. A silent one gets one
+   * read at a time, so that its return is noticed. Being slower than another is no reason, because
+   * the nodes would not agree on it.
+   */
+  public synchronized int firstHealthy(List<Integer> ranks, long timeout, long now) {
+    for (int rank : ranks) {
+      boolean isSilent =
+          replica(rank).open > 0
+              && ranks.stream().anyMatch(other -> seemsDown(rank, other, timeout, now));
+      if (!isSilent && !outliers.isEjected(rank, now)) {
+        return rank;
+      }
+    }
+    return ranks.getFirst();
+  }
+
   /** Returns whether a replica that counts as failing is due for a copy of a read. */
   public synchronized boolean tryProbe(int rank, long now) {
     Replica replica = replica(rank);

@@ -1,0 +1,48 @@
+package io.rankmesh.internal.messaging.shedding;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The asks to a member that have the same message class and tier, with what has lately been
+ * measured of them. Only {@link #onLeft} is thread-safe.
+ */
+public final class AskKind {
+  /** A measurement counts for so many timeouts, because skipped asks bring no new ones. */
+  private static final int MEMORY = 2;
+
+  final Tier tier;
+  final AtomicInteger waiting = new AtomicInteger();
+
+  /** From the turn of an ask to its reply. */
+  final Samples durations = new Samples(16);
+
+  /**
+   * For how long an ask has kept the next one waiting. With a pool, that is less. All priorities
+   * share them, because a low one may have no ask admitted.
+   */
+  final Samples costs;
+
+  /** How much of its timeout the session of an ask had used before. */
+  final Samples ages = new Samples(16);
+
+  /** That of the latest ask. */
+  long timeout;
+
+  AskKind(Tier tier, long timeout, Samples costs) {
+    this.costs = costs;
+    this.tier = tier;
+    this.timeout = timeout;
+  }
+
+  /** Records that one of these asks has left the queue, whether or not it has had its turn. */
+  public void onLeft() {
+    waiting.decrementAndGet();
+  }
+
+  void forgetOld(long now) {
+    long before = now - MEMORY * timeout;
+    durations.forgetBefore(before);
+    costs.forgetBefore(now - timeout); // sooner, because they keep an overload going
+    ages.forgetBefore(before);
+  }
+}

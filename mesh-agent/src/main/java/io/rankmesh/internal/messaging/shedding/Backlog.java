@@ -1,0 +1,117 @@
+package io.rankmesh.internal.messaging.shedding;
+
+import java.util.Collection;
+
+/**
+ * The queue of a member, as it concerns the ask whose turn has come. It leaves out the asks that
+ * give way to that one.
+ *
+ * @param waited how long that ask has waited
+ * @param duration how long it will take at least
+ * @param work how long the waiting asks would take, if none were skipped
+ * @param leftOut how long the asks that give way would take
+ * @param ownWork the part of the work that is of the ask's own tier
+ * @param sheddable the part that has a timeout like the ask's
+ * @param timeout that of the ask, or of one that precedes it, if that is shorter
+ * @param budget for how long the least patient of these can wait. It is less than the timeout if
+ *     sessions come back with further asks, which wait again.
+ * @param givesWay whether there have lately been asks that precede this one
+ */
+record Backlog(
+    long waited,
+    long duration,
+    long work,
+    long leftOut,
+    long ownWork,
+    long sheddable,
+    long timeout,
+    long budget,
+    boolean givesWay) {
+
+  /** A wait below this share of the timeout costs no ask. */
+  static final double MIN_WAIT = 0.25;
+
+  /** The most asks of one session for which the queue is kept short enough. */
+  private static final int MAX_PHASES = 4;
+
+  /** Skipping does not help if less than this share of the work can be skipped. */
+  private static final double MIN_SHEDDABLE = 0.1;
+
+  /** The share of the time of a higher priority for which a lower one may fill the queue. */
+  private static final double MAX_FILL = 0.8;
+
+  static Backlog of(AskKind own, long waited, Collection<AskKind> kinds, long now) {
+    long work = 0;
+    long leftOut = 0;
+    long ownWork = 0;
+    long sheddable = 0;
+    long timeout = own.timeout;
+    long budget = own.timeout;
+    boolean givesWay = false;
+    for (AskKind kind : kinds) {
+      kind.forgetOld(now);
+      int waiting = kind.waiting.get();
+      long its = waiting * kind.costs.trimmedMean();
+      if (own.tier.precedes(kind.tier)) {
+        leftOut += its;
+        continue;
+      }
+      boolean isOwn = kind.tier.equals(own.tier);
+      work += its;
+      ownWork += isOwn ? its : 0;
+      sheddable += kind.tier.timeoutClass() == own.tier.timeoutClass() ? its : 0;
+      if ((waiting > 0 || !kind.ages.isEmpty()) && (isOwn || kind.tier.precedes(own.tier))) {
+        timeout = Math.min(timeout, kind.timeout);
+        budget = Math.min(budget, budgetOf(kind, own.tier, waited));
+        givesWay |= !isOwn;
+      }
+    }
+    return new Backlog(
+        waited, own.durations.min(), work, leftOut, ownWork, sheddable, timeout, budget, givesWay);
+  }
+
+  private static long budgetOf(AskKind kind, Tier own, long waited) {
+    if (kind.tier.priority() == own.priority()) {
+      return kind.timeout - kind.ages.max();
+    }
+    // The ages lag behind a growing queue, which must cost a higher priority nothing.
+    long age = Math.max(kind.ages.max(), kind.tier.hasBegun() ? waited : 0);
+    return (long) (MAX_FILL * (kind.timeout - age));
+  }
+
+  /** Returns by how much a session waits longer than {@link #MIN_WAIT} in all its phases. */
+  long excess() {
+    return Math.min(waited + timeout - budget, MAX_PHASES * waited) - (long) (MIN_WAIT * timeout);
+  }
+
+  /** Returns for how much longer the asks could wait. */
+  long spare() {
+    return budget - waited - duration;
+  }
+
+  /** Returns how long an ask would wait if none were skipped. Casts show only in the real wait. */
+  private long fullWait() {
+    return Math.max(work, waited - leftOut);
+  }
+
+  /** Returns whether skipping asks like this one shortens the queue noticeably. */
+  boolean isSheddable() {
+    return sheddable > MIN_SHEDDABLE * fullWait();
+  }
+
+  /** Returns whether the asks would be in time if none were skipped. */
+  boolean fits() {
+    return fullWait() + duration <= budget;
+  }
+
+  /** Returns whether asks would be late unless some like this one are skipped. */
+  boolean overflows() {
+    return isSheddable() && !fits();
+  }
+
+  /** Returns the share of the tier's asks that leaves enough time for those that precede them. */
+  double shareThatFits() {
+    double room = budget - duration - (work - ownWork);
+    return room <= 0 || spare() <= 0 ? 0 : Math.min(room / ownWork, 1);
+  }
+}

@@ -1,0 +1,33 @@
+package io.rankmesh.internal.messaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
+
+import io.rankmesh.topology.Labels;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The label is read by nodes of other versions, so its text must never change. */
+class SessionHeaderTest {
+  private static final SessionHeader HEADER =
+      new SessionHeader(
+          /* priority= */ -3,
+          /* seed= */ 17,
+          /* hasBegun= */ true,
+          /* age= */ 250,
+          OptionalInt.of(-9));
+
+  @Test
+  void isWrittenBesideOtherLabels() {
+    assertThat(HEADER.addTo(Labels.of("traceparent", "00")).entries())
+        .containsOnly(entry("traceparent", "00"), entry("mesh-session", "-3,17,1,250,-9"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-3,17,1,250,-9", "-3,17,1,250,-9,of a later version"})
+  void isRead(String text) {
+    assertThat(SessionHeader.of(Labels.of("mesh-session", text), "ask")).isEqualTo(HEADER);
+  }
+}
