@@ -21,9 +21,28 @@ final class OverloadBenchmark {
   static final List<Double> LOADS = List.of(0.5, 0.8, 1.2, 2.0, 5.0);
 
   static final List<Row> ROWS =
-      List.of(new Row(false, 1), new Row(false, 6), new Row(false, 48), new Row(true, 6));
+      List.of(
+          new Row(Kind.ONE_ASK, 1),
+          new Row(Kind.ONE_ASK, 6),
+          new Row(Kind.ONE_ASK, 48),
+          new Row(Kind.TWO_PHASES, 6),
+          new Row(Kind.MULTI_GET, 6),
+          new Row(Kind.SHARDING, 6));
 
-  record Row(boolean isSharding, int shards) {}
+  enum Kind {
+    ONE_ASK("service, one ask"),
+    TWO_PHASES("service, search and then fetch"),
+    MULTI_GET("service, multi-get"),
+    SHARDING("Cluster Sharding");
+
+    final String title;
+
+    Kind(String title) {
+      this.title = title;
+    }
+  }
+
+  record Row(Kind kind, int shards) {}
 
   private OverloadBenchmark() {}
 
@@ -43,7 +62,7 @@ final class OverloadBenchmark {
       System.out.println("|---|---:|" + cells(load -> "---:").replace(" ", ""));
       for (Row row : ROWS) {
         System.out.println(
-            "| %s | %s |".formatted(row.isSharding() ? "Cluster Sharding" : "service", row.shards())
+            "| %s | %s |".formatted(row.kind().title, row.shards())
                 + cells(load -> Math.round(100 * measure(nodes, row, load)) + " %"));
       }
     } finally {

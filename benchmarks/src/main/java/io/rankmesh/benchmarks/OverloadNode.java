@@ -11,6 +11,7 @@ import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Mesh;
+import io.rankmesh.Session;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -52,8 +53,10 @@ public final class OverloadNode {
   /**
    * @param expiresAt a time of day in milliseconds, after the end of the query's measurement. A
    *     shard then drops the query, so that its backlog does not reach into the next measurement.
+   * @param isFetch whether it takes no time
    */
-  record Query(long expiresAt, ActorRef<String> replyTo) implements RequestsNode.Cbor {}
+  record Query(long expiresAt, boolean isFetch, ActorRef<String> replyTo)
+      implements RequestsNode.Cbor {}
 
   private OverloadNode() {}
 
@@ -87,13 +90,50 @@ public final class OverloadNode {
   }
 
   private static Call declare(ActorSystem<?> system, OverloadBenchmark.Row row) {
-    String name = "index" + row.shards();
-    if (!row.isSharding()) {
-      ActorMesh<Query> service =
-          Mesh.get(system).service(name, "shard=" + row.shards(), Query.class, spawn -> shard());
-      return expiresAt ->
-          service.ask(String.class, to -> new Query(expiresAt, to)).withTimeout(TIMEOUT).barrier();
+    String name = "index" + OverloadBenchmark.ROWS.indexOf(row);
+    if (row.kind() == OverloadBenchmark.Kind.SHARDING) {
+      return declareEntities(system, name, row);
     }
+    ActorMesh<Query> service =
+        Mesh.get(system).service(name, "shard=" + row.shards(), Query.class, spawn -> shard());
+    return switch (row.kind()) {
+      case TWO_PHASES -> expiresAt -> searchAndFetch(service, expiresAt);
+      case MULTI_GET ->
+          expiresAt ->
+              service
+                  .forKeys(keys(100))
+                  .ask(String.class, (_, to) -> new Query(expiresAt, /* isFetch= */ false, to))
+                  .withTimeout(TIMEOUT)
+                  .barrier();
+      default ->
+          expiresAt ->
+              service
+                  .ask(String.class, to -> new Query(expiresAt, /* isFetch= */ false, to))
+                  .withTimeout(TIMEOUT)
+                  .barrier();
+    };
+  }
+
+  private static CompletableFuture<?> searchAndFetch(ActorMesh<Query> service, long expiresAt) {
+    Session session = service.session(TIMEOUT);
+    return service
+        .ask(String.class, to -> new Query(expiresAt, /* isFetch= */ false, to))
+        .in(session)
+        .barrier()
+        .thenCompose(_ ->
+            service
+                .forKeys(keys(10))
+                .ask(String.class, (_, to) -> new Query(expiresAt, /* isFetch= */ true, to))
+                .in(session)
+                .barrier());
+  }
+
+  private static List<String> keys(int count) {
+    return ThreadLocalRandom.current().ints(count).mapToObj(Integer::toString).toList();
+  }
+
+  private static Call declareEntities(
+      ActorSystem<?> system, String name, OverloadBenchmark.Row row) {
     ClusterSharding sharding = ClusterSharding.get(system);
     EntityTypeKey<Query> type = EntityTypeKey.create(Query.class, name);
     sharding.init(
@@ -105,14 +145,16 @@ public final class OverloadNode {
                 .mapToObj(shard -> sharding.entityRefFor(type, String.valueOf(shard)))
                 .map(entity ->
                     entity
-                        .<String>ask(to -> new Query(expiresAt, to), TIMEOUT)
+                        .<String>ask(to -> new Query(expiresAt, /* isFetch= */ false, to), TIMEOUT)
                         .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new));
   }
 
   private static Behavior<Query> shard() {
     return Behaviors.receiveMessage(query -> {
-      if (System.currentTimeMillis() < query.expiresAt()) {
+      if (query.isFetch()) {
+        query.replyTo().tell("documents");
+      } else if (System.currentTimeMillis() < query.expiresAt()) {
         sleepUntil(
             System.nanoTime()
                 + ThreadLocalRandom.current().nextLong(MEAN_NANOS / 2, 3 * MEAN_NANOS / 2));
