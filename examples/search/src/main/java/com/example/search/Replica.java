@@ -8,13 +8,15 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.pattern.StatusReply;
+import io.rankmesh.Session;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.service.Preparation;
 import io.rankmesh.service.ServiceSpec;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -36,6 +38,9 @@ final class Replica {
   /** Finds the best documents that contain all the words. */
   record Query(String words, int limit, ActorRef<StatusReply<Hits>> replyTo) implements Command {}
 
+  /** Explains the scores that some documents of the shard have for the words. */
+  record Explain(String words, List<String> ids, ActorRef<StatusReply<Explanations>> replyTo) implements Command {}
+
   /** Is answered when the replica has indexed all that was stored before this message. */
   record Refresh(ActorRef<StatusReply<Done>> replyTo) implements Command {}
 
@@ -47,6 +52,8 @@ final class Replica {
   record Hits(int total, List<Hit> best) implements MeshSerializable {}
 
   record Hit(String id, float score) {}
+
+  record Explanations(Map<String, String> byId) implements MeshSerializable {}
 
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
@@ -90,23 +97,33 @@ final class Replica {
     timers.startSingleTimer(new Poll(), POLL_INTERVAL);
     return Behaviors.receive(Command.class)
         .onMessage(Query.class, this::onQuery)
+        .onMessage(Explain.class, this::onExplain)
         .onMessage(Refresh.class, this::onRefresh)
         .onMessage(Poll.class, poll -> onPoll())
         .onMessage(Polled.class, this::onPolled)
         .build();
   }
 
+  /** The search ends as soon as its caller no longer waits for it. */
   private Behavior<Command> onQuery(Query query) {
-    SEARCHES.execute(() -> query.replyTo().tell(search(query)));
-    return Behaviors.same();
+    Session session = Session.of(query.replyTo());
+    return inPool(
+        query.replyTo(), () -> index.search(query.words(), query.limit(), () -> session.timeLeft().isZero()));
   }
 
-  private StatusReply<Hits> search(Query query) {
-    try {
-      return StatusReply.success(index.search(query.words(), query.limit()));
-    } catch (IOException | RuntimeException e) {
-      return StatusReply.error(e);
-    }
+  private Behavior<Command> onExplain(Explain explain) {
+    return inPool(explain.replyTo(), () -> new Explanations(index.explain(explain.words(), explain.ids())));
+  }
+
+  private static <R> Behavior<Command> inPool(ActorRef<StatusReply<R>> replyTo, Callable<R> work) {
+    SEARCHES.execute(() -> {
+      try {
+        replyTo.tell(StatusReply.success(work.call()));
+      } catch (Exception e) {
+        replyTo.tell(StatusReply.error(e));
+      }
+    });
+    return Behaviors.same();
   }
 
   private Behavior<Command> onRefresh(Refresh refresh) {

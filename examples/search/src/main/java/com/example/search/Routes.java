@@ -11,31 +11,27 @@ import akka.http.javadsl.server.PathMatchers;
 import akka.http.javadsl.server.Route;
 import akka.http.javadsl.unmarshalling.StringUnmarshallers;
 import akka.http.javadsl.unmarshalling.Unmarshaller;
-import com.example.search.Replica.Hit;
-import com.example.search.Replica.Hits;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rankmesh.ActorMesh;
-import io.rankmesh.Gathered;
 import io.rankmesh.MeshException;
 import io.rankmesh.ReplicaReply;
+import io.rankmesh.Session;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The HTTP API: {@code GET /search?q=WORDS} and {@code PUT /documents/ID}. */
 final class Routes extends AllDirectives {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final int MAX_HITS = 10;
+  private static final int MAX_PAGE = 100;
   private static final int MAX_CHARACTERS = 500;
-
-  /** The result of a search. Only one that may be partial has {@code failures}. */
-  record Found(int total, List<Hit> hits, List<String> failures) {}
 
   /** Why a search has no result. */
   record Unavailable(String error) {}
@@ -47,7 +43,7 @@ final class Routes extends AllDirectives {
     }
   }
 
-  private final ActorMesh<Replica.Command> answering;
+  private final Searches searches;
   private final List<ActorMesh<Replica.Command>> indexes;
   private final Documents documents;
   private final Executor blocking;
@@ -60,7 +56,7 @@ final class Routes extends AllDirectives {
       Documents documents,
       Executor blocking,
       Duration timeout) {
-    this.answering = answering;
+    this.searches = new Searches(answering, timeout);
     this.indexes = List.copyOf(indexes);
     this.documents = documents;
     this.blocking = blocking;
@@ -79,50 +75,37 @@ final class Routes extends AllDirectives {
     return validate(
         () -> words.length() <= MAX_CHARACTERS,
         "the query has more than " + MAX_CHARACTERS + " characters",
-        () ->
-            parameterOrDefault(
-                StringUnmarshallers.BOOLEAN, false, "partial", partial -> onQuery(words, partial)));
+        () -> parameterOrDefault(StringUnmarshallers.INTEGER, 1, "page", page -> onPage(words, page)));
   }
 
-  private Route onQuery(String words, boolean partial) {
-    ExceptionHandler missingShards =
+  private Route onPage(String words, int page) {
+    return validate(
+        () -> page >= 1 && page <= MAX_PAGE,
+        "the page must be from 1 to " + MAX_PAGE,
+        () -> flag("partial", partial -> flag("explain", explain -> flag("background", background ->
+            onQuery(new Searches.Request(words, page, partial, explain, background))))));
+  }
+
+  private Route flag(String name, Function<Boolean, Route> inner) {
+    return parameterOrDefault(StringUnmarshallers.BOOLEAN, false, name, inner);
+  }
+
+  private Route onQuery(Searches.Request request) {
+    ExceptionHandler noResult =
         ExceptionHandler.newBuilder()
-            .match(
-                MeshException.class,
-                e -> json(StatusCodes.SERVICE_UNAVAILABLE, new Unavailable(e.getMessage())))
+            .match(MeshException.class, this::unavailable)
+            .match(CancellationException.class, this::unavailable)
             .build();
-    return handleExceptions(
-        missingShards,
-        () -> onSuccess(search(words, partial), found -> json(StatusCodes.OK, found)));
+    return extractRequest(http -> {
+      Session session = searches.sessionFor(request);
+      Connection.cancelWhenClosed(http, session);
+      return handleExceptions(
+          noResult, () -> onSuccess(searches.search(request, session), found -> json(StatusCodes.OK, found)));
+    });
   }
 
-  /**
-   * Asks one replica of each shard, and merges their hits.
-   *
-   * @param partial whether the hits of some shards are enough
-   * @return fails with {@link MeshException} if too few shards answer in time
-   */
-  CompletableFuture<Found> search(String words, boolean partial) {
-    return answering
-        .askWithStatus(Hits.class, replyTo -> new Replica.Query(words, MAX_HITS, replyTo))
-        .withTimeout(timeout)
-        .asReplicaRead()
-        .gather()
-        .thenApply(shards -> merge(shards, partial));
-  }
-
-  private static Found merge(Gathered<Hits> shards, boolean partial) {
-    List<Hits> answers =
-        partial && !shards.successes().isEmpty()
-            ? shards.successes()
-            : shards.valuesOrThrow().values();
-    List<Hit> best =
-        answers.stream()
-            .flatMap(hits -> hits.best().stream())
-            .sorted(Comparator.comparing(Hit::score).reversed())
-            .limit(MAX_HITS)
-            .toList();
-    return new Found(answers.stream().mapToInt(Hits::total).sum(), best, shards.failures());
+  private Route unavailable(Exception why) {
+    return json(StatusCodes.SERVICE_UNAVAILABLE, new Unavailable(why.getMessage()));
   }
 
   private Route onPut(String id) {

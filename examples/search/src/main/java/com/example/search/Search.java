@@ -57,9 +57,10 @@ public final class Search {
         Directives.concat(
             new Routes(answering, indexes.values(), documents, blocking, timeout).all(),
             Directives.path("metrics", () -> Directives.complete(registry.scrape())));
+    Route closing = Directives.mapResponse(response -> closeUnlessReady(response, mesh), () -> routes);
     Http.get(system)
         .newServerAt(settings.getString("interface"), settings.getInt("port"))
-        .bind(Directives.mapResponse(response -> closeUnlessReady(response, mesh), () -> routes))
+        .bindFlow(Connection.serving(closing.handler(system)))
         .toCompletableFuture()
         .join()
         .addToCoordinatedShutdown(Duration.ofSeconds(5), system);

@@ -5,11 +5,13 @@ import com.example.search.Replica.Hit;
 import com.example.search.Replica.Hits;
 import io.rankmesh.topology.Point;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +26,7 @@ import org.apache.lucene.index.IndexNotFoundException;
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexWriterConfig;
 import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.QueryTimeout;
 import org.apache.lucene.index.StoredFields;
 import org.apache.lucene.index.Term;
 import org.apache.lucene.search.BooleanClause;
@@ -31,6 +34,7 @@ import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.Query;
 import org.apache.lucene.search.ScoreDoc;
 import org.apache.lucene.search.SearcherManager;
+import org.apache.lucene.search.TermQuery;
 import org.apache.lucene.store.Directory;
 import org.apache.lucene.store.FSDirectory;
 import org.apache.lucene.store.Lock;
@@ -191,20 +195,49 @@ final class ShardIndex implements AutoCloseable {
     committedAt = System.nanoTime();
   }
 
-  Hits search(String words, int limit) throws IOException {
-    Query query =
-        new QueryBuilder(analyzer).createBooleanQuery("text", words, BooleanClause.Occur.MUST);
-    if (query == null) { // there is only punctuation
+  /** Returns nothing if there is only punctuation. */
+  private Optional<Query> parse(String words) {
+    return Optional.ofNullable(
+        new QueryBuilder(analyzer).createBooleanQuery("text", words, BooleanClause.Occur.MUST));
+  }
+
+  /** Throws if the timeout ends the search early, because its hits would be incomplete. */
+  Hits search(String words, int limit, QueryTimeout timeout) throws IOException {
+    Optional<Query> query = parse(words);
+    if (query.isEmpty()) {
       return new Hits(0, List.of());
     }
-    IndexSearcher searcher = searchers.acquire();
+    IndexSearcher shared = searchers.acquire();
     try {
+      IndexSearcher searcher = new IndexSearcher(shared.getIndexReader());
+      searcher.setTimeout(timeout);
       List<Hit> best = new ArrayList<>();
       StoredFields fields = searcher.storedFields();
-      for (ScoreDoc hit : searcher.search(query, limit).scoreDocs) {
+      for (ScoreDoc hit : searcher.search(query.get(), limit).scoreDocs) {
         best.add(new Hit(fields.document(hit.doc).get("id"), hit.score));
       }
-      return new Hits(searcher.count(query), best);
+      int total = searcher.count(query.get());
+      if (searcher.timedOut()) {
+        throw new InterruptedIOException("the search has no time left");
+      }
+      return new Hits(total, best);
+    } finally {
+      searchers.release(shared);
+    }
+  }
+
+  /** Returns how the score of each of these documents comes about. */
+  Map<String, String> explain(String words, List<String> ids) throws IOException {
+    Query query = parse(words).orElseThrow();
+    IndexSearcher searcher = searchers.acquire();
+    try {
+      Map<String, String> byId = new HashMap<>();
+      for (String id : ids) {
+        for (ScoreDoc found : searcher.search(new TermQuery(new Term("id", id)), 1).scoreDocs) {
+          byId.put(id, searcher.explain(query, found.doc).toString());
+        }
+      }
+      return byId;
     } finally {
       searchers.release(searcher);
     }

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import akka.Done;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.http.javadsl.Http;
+import akka.http.javadsl.ServerBinding;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
@@ -20,18 +22,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.zaxxer.hikari.HikariDataSource;
 import io.rankmesh.ActorMesh;
+import io.rankmesh.Session;
 import io.rankmesh.testkit.TestActorMesh;
 import io.rankmesh.testkit.TestMesh;
 import io.rankmesh.topology.Shape;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Searches and writes, on probes and on the real replicas. */
 class RoutesTest {
@@ -104,6 +113,93 @@ class RoutesTest {
 
   private static JsonNode body(HttpResponse response) throws IOException {
     return new ObjectMapper().readTree(((HttpEntity.Strict) response.entity()).getData().toArray());
+  }
+
+  private HttpResponse get(Routes routes, String uri) {
+    try {
+      return routes.all().handler(kit.system()).apply(HttpRequest.GET(uri)).toCompletableFuture().join();
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private JsonNode search(Routes routes, String parameters) {
+    try {
+      return body(get(routes, "/search?q=" + parameters));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private int total(Routes routes, String words) {
+    return search(routes, words.replace(' ', '+')).get("total").asInt();
+  }
+
+  @Test
+  void thePagesOfASearchComeFromTheSameReplicas() throws Exception {
+    for (int number = 0; number < 45; number++) {
+      documents.put("note-" + number, "pear " + "leaf ".repeat(number % 7));
+    }
+    Routes routes = routes(replicas(/* shards= */ 3));
+
+    List<JsonNode> pages = IntStream.rangeClosed(1, 5).mapToObj(page -> search(routes, "pear&page=" + page)).toList();
+
+    assertEquals(45, pages.stream().flatMap(page -> page.findValuesAsText("id").stream()).distinct().count());
+    assertEquals(1, pages.stream().map(page -> page.get("replicas")).distinct().count());
+    assertEquals(StatusCodes.BAD_REQUEST, get(routes, "/search?q=pear&page=0").status());
+  }
+
+  @Test
+  void theHitsOfThePageAreExplained() throws Exception {
+    for (int number = 0; number < 12; number++) {
+      documents.put("note-" + number, "a ripe pear");
+    }
+
+    JsonNode found = search(routes(replicas(/* shards= */ 3)), "pear&page=2&explain=true");
+
+    assertEquals(2, found.get("explanations").size());
+    for (JsonNode hit : found.get("hits")) {
+      String explanation = found.get("explanations").get(hit.get("id").asText()).asText();
+      assertTrue(explanation.startsWith(hit.get("score").asText()), explanation);
+    }
+  }
+
+  private Socket connect(TestActorMesh<Command> index, String headers) throws IOException {
+    ServerBinding server =
+        Http.get(kit.system())
+            .newServerAt("127.0.0.1", /* port= */ 0)
+            .bindFlow(Connection.serving(routes(index).all().handler(kit.system())))
+            .toCompletableFuture()
+            .join();
+    Socket client = new Socket("127.0.0.1", server.localAddress().getPort());
+    String request = "GET /search?q=pear " + headers + "\r\nHost: search\r\n\r\n";
+    client.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+    return client;
+  }
+
+  @Test
+  void theSearchOfAClientThatHasGoneIsCancelled() throws IOException {
+    TestActorMesh<Command> index = probes();
+    Socket client = connect(index, "HTTP/1.1");
+    Session session = Session.of(index.probe(0).expectMessageClass(Query.class).replyTo());
+    assertTrue(session.timeLeft().isPositive());
+
+    client.close();
+
+    index.probe(0).awaitAssert(
+        Duration.ofSeconds(15), // less than the timeouts of the search and of the server
+        () -> {
+          assertEquals(Duration.ZERO, session.timeLeft());
+          return session;
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"HTTP/1.1", "HTTP/1.1\r\nConnection: Close", "HTTP/1.0"})
+  void aClientThatWaitsGetsItsResult(String headers) throws IOException {
+    try (Socket client = connect(replicas(/* shards= */ 3), headers)) {
+      assertEquals("HTTP/1.1 200", new String(client.getInputStream().readNBytes(12), StandardCharsets.US_ASCII));
+    }
   }
 
   @Test
@@ -182,10 +278,10 @@ class RoutesTest {
               .service(Replica.service(documents, settingsOf(/* shards= */ 1, /* rank= */ 0)));
       Routes routes =
           new Routes(index, List.of(index), documents, Runnable::run, Duration.ofMinutes(1));
-      assertEquals(0, routes.search("pear", /* partial= */ false).join().total());
+      assertEquals(0, total(routes, "pear"));
 
       assertEquals(StatusCodes.OK, routes.store("note", "a ripe pear").join().status());
-      assertEquals(1, routes.search("pear", /* partial= */ false).join().total());
+      assertEquals(1, total(routes, "pear"));
     }
   }
 
@@ -211,10 +307,10 @@ class RoutesTest {
     Routes newNode = routes(indexes.getLast(), indexes);
 
     oldNode.store("a", "pear").join();
-    assertEquals(2, newNode.search("pear", /* partial= */ false).join().total());
+    assertEquals(2, total(newNode, "pear"));
 
     newNode.store("b", "pear").join();
-    assertEquals(3, oldNode.search("pear", /* partial= */ false).join().total());
+    assertEquals(3, total(oldNode, "pear"));
   }
 
   @Test
@@ -222,10 +318,10 @@ class RoutesTest {
     Routes routes = routes(replicas(/* shards= */ 3));
 
     routes.store("note", "a ripe pear").join();
-    assertEquals(1, routes.search("Pear ripe", /* partial= */ false).join().total());
+    assertEquals(1, total(routes, "Pear ripe"));
 
     routes.store("note", "a ripe plum").join();
-    assertEquals(0, routes.search("pear", /* partial= */ false).join().total());
+    assertEquals(0, total(routes, "pear"));
   }
 
   @Test
@@ -236,10 +332,10 @@ class RoutesTest {
 
     List<Integer> shards = List.of(0, 1, 2);
     shards.forEach(shard -> index.kill(shard, /* replica= */ 0));
-    assertEquals(5, routes.search("pear", /* partial= */ false).join().total());
+    assertEquals(5, total(routes, "pear"));
 
     shards.forEach(shard -> index.restart(shard, /* replica= */ 0)); // they catch up
     shards.forEach(shard -> index.kill(shard, /* replica= */ 1));
-    assertEquals(5, routes.search("pear", /* partial= */ false).join().total());
+    assertEquals(5, total(routes, "pear"));
   }
 }

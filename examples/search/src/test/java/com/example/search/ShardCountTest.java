@@ -60,7 +60,7 @@ class ShardCountTest {
     List<String> ids = new ArrayList<>();
     for (int shard = 0; shard < index.count(); shard++) {
       try (ShardIndex loaded = ShardIndex.load(documents, shards.point(shard), index.of(shard))) {
-        for (Replica.Hit hit : loaded.search(word, /* limit= */ 100).best()) {
+        for (Replica.Hit hit : loaded.search(word, /* limit= */ 100, /* timeout= */ () -> false).best()) {
           assertEquals(shard, shards.rankOfKey(hit.id()));
           ids.add(hit.id());
         }

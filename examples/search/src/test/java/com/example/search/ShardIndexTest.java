@@ -38,7 +38,7 @@ class ShardIndexTest {
     Shape shards = Shape.parse("shard=3");
     try (ShardIndex index =
         ShardIndex.load(source, shards.point(shards.rankOfKey(ID)), directory)) {
-      return index.search(word, 1).total();
+      return index.search(word, /* limit= */ 1, /* timeout= */ () -> false).total();
     }
   }
 
