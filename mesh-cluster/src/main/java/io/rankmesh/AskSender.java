@@ -1,5 +1,6 @@
 package io.rankmesh;
 
+import io.rankmesh.internal.ask.Affinity;
 import io.rankmesh.internal.ask.AskMessages;
 import io.rankmesh.internal.ask.AskTelemetry;
 import io.rankmesh.internal.ask.AskTimeout;
@@ -13,7 +14,6 @@ import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.SessionHeader;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
-import io.rankmesh.internal.service.Affinity;
 import io.rankmesh.internal.service.EarlyMessages;
 import io.rankmesh.internal.service.ReplicaBroadcast;
 import io.rankmesh.internal.service.ReplicaRead;

@@ -174,6 +174,28 @@ class ApplicationThreadsTest {
             caller,
             probe -> actors.askEach(String.class, (rank, to) -> probe.pass(ping(to))).gather()),
         runs(
+            "askEachWithStatus",
+            caller,
+            probe ->
+                actors.askEachWithStatus(String.class, (rank, to) -> probe.pass(ping)).gather()),
+        runs("forKeys", caller, probe -> actors.forKeys(List.of("a"), probe::pass)),
+        runs(
+            "ask by keys",
+            caller,
+            probe ->
+                actors
+                    .forKeys(List.of("a"))
+                    .ask(String.class, (keys, to) -> probe.pass(ping(to)))
+                    .gather()),
+        runs(
+            "askWithStatus by keys",
+            caller,
+            probe ->
+                actors
+                    .forKeys(List.of("a"))
+                    .askWithStatus(String.class, (keys, to) -> probe.pass(ping))
+                    .gather()),
+        runs(
             "askWithStatus",
             caller,
             probe -> actors.askWithStatus(String.class, to -> probe.pass(ping)).gather()),

@@ -6,7 +6,6 @@ import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.messaging.CallerSession;
 import io.rankmesh.internal.messaging.SessionHeader;
 import io.rankmesh.internal.protocol.Timeouts;
-import io.rankmesh.internal.service.SessionReplicas;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;

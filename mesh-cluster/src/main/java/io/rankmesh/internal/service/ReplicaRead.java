@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureCause;
+import io.rankmesh.internal.ask.Affinity;
 import io.rankmesh.internal.ask.Fanout;
 import io.rankmesh.internal.ask.ReplySink;
 import io.rankmesh.internal.messaging.Receivers;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureCause;
+import io.rankmesh.internal.ask.SessionReplicas;
 import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.internal.service.SimulatedShard.Kind;
 import io.rankmesh.internal.service.SimulatedShard.Member;

@@ -2,6 +2,7 @@ package io.rankmesh.internal.service;
 
 import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureCause;
+import io.rankmesh.internal.ask.Affinity;
 import io.rankmesh.internal.ask.Fanout;
 import io.rankmesh.internal.ask.ReplySink;
 import io.rankmesh.internal.messaging.Directory;

@@ -66,7 +66,8 @@ public final class LoadShedder {
     endCost(now);
     turn.kind.timeout = turn.timeout;
     turn.kind.ages.add(turn.age, now);
-    boolean isAdmitted = decide(turn, Backlog.of(turn.kind, turn.waited, kinds.values(), now), now);
+    boolean isAdmitted =
+        decide(turn, AskQueue.of(turn.kind, turn.waited, kinds.values(), now), now);
     if (isAdmitted) {
       running = turn.kind;
       runningSince = now;
@@ -74,24 +75,24 @@ public final class LoadShedder {
     return isAdmitted;
   }
 
-  private boolean decide(Turn turn, Backlog backlog, long now) {
+  private boolean decide(Turn turn, AskQueue queue, long now) {
     long used = turn.age + turn.waited;
     boolean isLate =
-        used >= Backlog.MIN_WAIT * turn.timeout && used + backlog.duration() >= turn.timeout;
+        used >= AskQueue.MIN_WAIT * turn.timeout && used + queue.duration() >= turn.timeout;
     Tier tier = turn.kind.tier;
     Overload overload = overloads.get(tier);
-    if (overload != null && overload.isOver(backlog, now)) {
+    if (overload != null && overload.isOver(queue, now)) {
       overloads.remove(tier);
       overload = null;
     }
     if (overload == null) {
-      if (backlog.excess() < 0 || !(isLate || (backlog.givesWay() && backlog.overflows()))) {
+      if (queue.excess() < 0 || !(isLate || (queue.givesWay() && queue.overflows()))) {
         return !isLate;
       }
       overload = new Overload(now);
       overloads.put(tier, overload);
     }
-    double share = overload.share(backlog, isLate, now);
+    double share = overload.share(queue, isLate, now);
     return !isLate && 1 - new SplittableRandom(turn.seed).nextDouble() <= share;
   }
 

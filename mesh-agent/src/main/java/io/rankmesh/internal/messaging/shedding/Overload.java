@@ -5,7 +5,7 @@ package io.rankmesh.internal.messaging.shedding;
  * admitted. Not thread-safe.
  *
  * <p>The share follows a proportional-integral controller, as in PIE (RFC 8033), which aims at a
- * wait halfway between {@link Backlog#MIN_WAIT} and being late.
+ * wait halfway between {@link AskQueue#MIN_WAIT} and being late.
  *
  * <p>That wait is also reached if callers keep a fixed number of asks open, although none of these
  * would be late. Nothing tells them from a slight overload, so the member tries it: when its queue
@@ -60,38 +60,38 @@ final class Overload {
     nextTrialAt = now;
   }
 
-  boolean isOver(Backlog backlog, long now) {
+  boolean isOver(AskQueue queue, long now) {
     return switch (state) {
-      case SUSPECTED -> backlog.excess() < 0;
-      case SHEDDING -> now - updatedAt > TRIAL_LENGTH * backlog.timeout();
-      case TRIAL -> now - stateSince > TRIAL_LENGTH * backlog.timeout();
+      case SUSPECTED -> queue.excess() < 0;
+      case SHEDDING -> now - updatedAt > TRIAL_LENGTH * queue.timeout();
+      case TRIAL -> now - stateSince > TRIAL_LENGTH * queue.timeout();
     };
   }
 
   /** Returns the share of the asks to admit, at the turn of one of them. */
-  double share(Backlog backlog, boolean isLate, long now) {
-    State next = next(backlog, isLate, now);
+  double share(AskQueue queue, boolean isLate, long now) {
+    State next = next(queue, isLate, now);
     if (next != state) {
       state = next;
       stateSince = now;
     }
-    double wanted = state == State.TRIAL ? 1 : control(backlog, now);
+    double wanted = state == State.TRIAL ? 1 : control(queue, now);
     updatedAt = now;
-    return state != State.SHEDDING || backlog.excess() < 0
+    return state != State.SHEDDING || queue.excess() < 0
         ? 1
-        : Math.min(wanted, backlog.givesWay() ? backlog.shareThatFits() : 1);
+        : Math.min(wanted, queue.givesWay() ? queue.shareThatFits() : 1);
   }
 
-  private State next(Backlog backlog, boolean isLate, long now) {
-    long timeout = backlog.timeout();
-    if (backlog.fits()) {
+  private State next(AskQueue queue, boolean isLate, long now) {
+    long timeout = queue.timeout();
+    if (queue.fits()) {
       fittedAt = now;
     } else if (now - fittedAt > SEVERE_OVERFLOW * timeout) {
       slightSince = now;
       nextTrialAt = now;
     }
-    if (!backlog.overflows()) {
-      boolean isInVain = backlog.excess() >= 0 && !backlog.isSheddable();
+    if (!queue.overflows()) {
+      boolean isInVain = queue.excess() >= 0 && !queue.isSheddable();
       boolean isTrialDue =
           now - overflowedAt > FIT_BEFORE_TRIAL * timeout && (now - nextTrialAt >= 0 || isInVain);
       return state == State.SHEDDING && isTrialDue ? State.TRIAL : state;
@@ -100,14 +100,14 @@ final class Overload {
     if (state == State.TRIAL) { // shards disagree after each failed one, so they get rarer
       nextTrialAt = now + (long) Math.min(2 * (now - slightSince), MAX_TRIAL_DELAY * timeout);
     }
-    boolean isLasting = isLate && now - stateSince > Backlog.MIN_WAIT * timeout;
-    return state != State.SUSPECTED || isLasting || backlog.givesWay() ? State.SHEDDING : state;
+    boolean isLasting = isLate && now - stateSince > AskQueue.MIN_WAIT * timeout;
+    return state != State.SUSPECTED || isLasting || queue.givesWay() ? State.SHEDDING : state;
   }
 
-  private double control(Backlog backlog, long now) {
-    double error = Math.log((double) Math.max(backlog.excess(), 0) / Math.max(backlog.spare(), 1));
+  private double control(AskQueue queue, long now) {
+    double error = Math.log((double) Math.max(queue.excess(), 0) / Math.max(queue.spare(), 1));
     double correction = Math.clamp(GAIN * error, -MAX_CORRECTION, MAX_CORRECTION);
-    double timeouts = Math.min((now - updatedAt) / (double) backlog.timeout(), 1);
+    double timeouts = Math.min((now - updatedAt) / (double) queue.timeout(), 1);
     level = Math.clamp(level + correction * timeouts, 0, MAX_LEVEL);
     return Math.min(Math.exp(-level - correction), 1);
   }

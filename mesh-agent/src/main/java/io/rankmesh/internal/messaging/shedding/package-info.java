@@ -3,7 +3,7 @@
  * io.rankmesh.internal.messaging.shedding.LoadShedder}. Times are monotonic, in nanoseconds, and
  * are passed in.
  */
-@NullMarked
+@InternalApi
 package io.rankmesh.internal.messaging.shedding;
 
-import org.jspecify.annotations.NullMarked;
+import akka.annotation.InternalApi;

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param source identifies the class loader of the function on the driver
  * @param version grows when the driver has redefined a class, as JShell does
  * @param isOfShell whether the function was typed into JShell
- * @param sessionTimeout how long a rank keeps the {@link Session} of a driver that is silent
+ * @param sessionTimeout how long a rank keeps the {@link DriverSession} of a driver that is silent
  * @param statics the static fields that the function reads, if any
  */
 @JsonTypeName("closure")

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The {@link Session}s, class loaders and drivers' functions that the ranks of a node keep between
- * calls. Thread-safe.
+ * The {@link DriverSession}s, class loaders and drivers' functions that the ranks of a node keep
+ * between calls. Thread-safe.
  */
 final class RankResources implements Extension {
   private static final Id ID = new Id();
@@ -29,7 +29,7 @@ final class RankResources implements Extension {
 
   /**
    * The class loaders that this node's ranks share, by {@link Closure#source}. Each lives while a
-   * {@link Session} uses it.
+   * {@link DriverSession} uses it.
    */
   private final Map<String, WeakReference<DriverClassLoader>> loaders = new HashMap<>();
 
@@ -79,13 +79,13 @@ final class RankResources implements Extension {
   }
 
   /**
-   * Returns the {@link Session} in which a proc keeps the classes and RankLocal values of the
+   * Returns the {@link DriverSession} in which a proc keeps the classes and RankLocal values of the
    * function's driver. If the proc has terminated, the session lasts only for this call.
    */
-  synchronized Session session(ProcId id, Closure function) {
+  synchronized DriverSession session(ProcId id, Closure function) {
     Optional<LocalProc> proc = LocalProcs.get(system).find(id);
     if (proc.isEmpty()) {
-      Session ended = new Session(id, new HashSet<>());
+      DriverSession ended = new DriverSession(id, new HashSet<>());
       ended.store().end();
       return ended;
     }

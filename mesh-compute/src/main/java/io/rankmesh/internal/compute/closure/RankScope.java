@@ -54,14 +54,14 @@ public final class RankScope implements TaskContext, AutoCloseable {
     private final int index;
     private final int size;
     private final Closure function;
-    private final Session session;
+    private final DriverSession session;
     private final DriverClassLoader driver;
     private final ClassLoader loader;
     private final GraphCodec codec;
     private volatile @Nullable CompletableFuture<byte[]> bytes; // the serialized function
 
     /**
-     * Gets the proc's {@link Session} and class loader for a function, without blocking.
+     * Gets the proc's {@link DriverSession} and class loader for a function, without blocking.
      *
      * @param index the position of this rank among the {@code size} ranks of the job
      * @throws IllegalStateException if the node does not accept code

@@ -23,13 +23,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Keeps the {@link Session}s of a driver alive on the ranks that it has used, and ends them when
- * its ActorSystem shuts down. Thread-safe.
+ * Keeps the {@link DriverSession}s of a driver alive on the ranks that it has used, and ends them
+ * when its ActorSystem shuts down. Thread-safe.
  */
 public final class SessionRenewer {
   /**
    * How long an exiting driver waits for its ranks to clean up. A rank that is not notified ends
-   * the driver's {@link Session} after the session timeout.
+   * the driver's {@link DriverSession} after the session timeout.
    */
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
 
@@ -39,7 +39,7 @@ public final class SessionRenewer {
   private final Map<List<?>, WorldSlice> used = new ConcurrentHashMap<>();
 
   /**
-   * Starts a timer that renews the driver's {@link Session}s on the ranks.
+   * Starts a timer that renews the driver's {@link DriverSession}s on the ranks.
    *
    * @param unreachable returns the ids of the RankLocals that were garbage collected since its last
    *     call
@@ -62,9 +62,9 @@ public final class SessionRenewer {
   }
 
   /**
-   * Starts renewing the driver's {@link Session}s on these ranks, and returns the session timeout:
-   * how long they last without renewal. That is twice the owner timeout of the driver's actors,
-   * because RankLocal values are costly to recreate.
+   * Starts renewing the driver's {@link DriverSession}s on these ranks, and returns the session
+   * timeout: how long they last without renewal. That is twice the owner timeout of the driver's
+   * actors, because RankLocal values are costly to recreate.
    */
   Duration add(WorldSlice ranks) {
     List<?> key = List.of(ranks.ref(), ranks.slice());

@@ -21,9 +21,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The {@link Session}s of one proc. Its actor ends a session when the driver releases it, when it
- * times out, or when the proc stops. A stopping proc therefore waits while the sessions' RankLocal
- * values are closed.
+ * The {@link DriverSession}s of one proc. Its actor ends a session when the driver releases it,
+ * when it times out, or when the proc stops. A stopping proc therefore waits while the sessions'
+ * RankLocal values are closed.
  */
 public final class Sessions {
   static final String NAME = "compute-sessions";
@@ -31,8 +31,8 @@ public final class Sessions {
   sealed interface Command extends DeadLetterSuppression {}
 
   /**
-   * Tells a proc to keep a driver's {@link Session}, if it has one, for another session timeout.
-   * Sent by {@link SessionRenewer}.
+   * Tells a proc to keep a driver's {@link DriverSession}, if it has one, for another session
+   * timeout. Sent by {@link SessionRenewer}.
    *
    * @param unreachable the RankLocals that the driver has garbage collected. If this message is
    *     lost, their values stay until the session ends.
@@ -53,7 +53,7 @@ public final class Sessions {
 
   private record Expired(ActorRef<CodeServer.Command> driver) implements Command {}
 
-  private record Open(Session session, Duration timeout) {}
+  private record Open(DriverSession session, Duration timeout) {}
 
   private final ProcId proc;
   private final CompletionStage<ActorRef<Command>> actor;
@@ -77,14 +77,14 @@ public final class Sessions {
   }
 
   /** Returns the session of a function's driver, and renews it. Thread-safe. */
-  Session of(Closure function) {
-    Session session =
+  DriverSession of(Closure function) {
+    DriverSession session =
         sessions
             .computeIfAbsent(
                 function.driver(),
                 driver ->
                     new Open(
-                        new Session(
+                        new DriverSession(
                             proc,
                             lost.computeIfAbsent(driver, first -> ConcurrentHashMap.newKeySet())),
                         function.sessionTimeout()))

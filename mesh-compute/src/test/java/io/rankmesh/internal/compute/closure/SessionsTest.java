@@ -48,7 +48,7 @@ class SessionsTest {
   @Test
   @DisplayName("CO-24: a session lasts for as long as its driver renews it")
   void aSessionLastsWhileItIsRenewed() {
-    Session first = sessions.of(function);
+    DriverSession first = sessions.of(function);
     renew();
 
     for (int renewal = 0; renewal < 15; renewal++) {

@@ -1,4 +1,4 @@
-package io.rankmesh.internal.service;
+package io.rankmesh.internal.ask;
 
 import io.rankmesh.internal.protocol.service.ServiceLayout;
 import io.rankmesh.topology.WorldId;

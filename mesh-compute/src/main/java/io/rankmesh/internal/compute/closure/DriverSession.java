@@ -12,7 +12,7 @@ import java.util.Set;
  * What one proc keeps for one driver between its calls: its classes and the values of its {@code
  * RankLocal}s. No other driver sees them. Thread-safe.
  */
-final class Session {
+final class DriverSession {
   private final RankStore store;
   private final Set<String> lost;
   private final Set<DriverClassLoader> loaders = new HashSet<>();
@@ -28,7 +28,7 @@ final class Session {
    * @param lost the ids of the RankLocals whose values were dropped when an earlier session of this
    *     driver expired
    */
-  Session(ProcId proc, Set<String> lost) {
+  DriverSession(ProcId proc, Set<String> lost) {
     this.store = new RankStore(proc);
     this.lost = lost;
   }

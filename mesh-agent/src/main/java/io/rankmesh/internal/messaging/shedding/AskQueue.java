@@ -17,7 +17,7 @@ import java.util.Collection;
  *     sessions come back with further asks, which wait again.
  * @param givesWay whether there have lately been asks that precede this one
  */
-record Backlog(
+record AskQueue(
     long waited,
     long duration,
     long work,
@@ -40,7 +40,7 @@ record Backlog(
   /** The share of the time of a higher priority for which a lower one may fill the queue. */
   private static final double MAX_FILL = 0.8;
 
-  static Backlog of(AskKind own, long waited, Collection<AskKind> kinds, long now) {
+  static AskQueue of(AskKind own, long waited, Collection<AskKind> kinds, long now) {
     long work = 0;
     long leftOut = 0;
     long ownWork = 0;
@@ -66,7 +66,7 @@ record Backlog(
         givesWay |= !isOwn;
       }
     }
-    return new Backlog(
+    return new AskQueue(
         waited, own.durations.min(), work, leftOut, ownWork, sheddable, timeout, budget, givesWay);
   }
 

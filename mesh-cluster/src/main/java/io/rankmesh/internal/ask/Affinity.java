@@ -1,4 +1,4 @@
-package io.rankmesh.internal.service;
+package io.rankmesh.internal.ask;
 
 import java.util.List;
 import java.util.function.LongSupplier;
