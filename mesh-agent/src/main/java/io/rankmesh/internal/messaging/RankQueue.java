@@ -79,6 +79,7 @@ final class RankQueue<E extends RankQueue.Entry> {
     long number;
     boolean isLastAttempt;
     boolean wasRefused;
+    boolean isOutdated;
     @Nullable Runnable onRefused; // null after a withdrawal, because it may refer to the whole ask
 
     /**
@@ -380,6 +381,20 @@ final class RankQueue<E extends RankQueue.Entry> {
       giveBack(entry, why);
     }
     return entry.state == State.RETURNED;
+  }
+
+  /**
+   * Returns a message that the member can do without, and the earlier such ones. If the member may
+   * have got an earlier message, they stay, because it would otherwise see a gap.
+   */
+  void dropOutdated(E entry, FailureCause why) {
+    entry.isOutdated = true;
+    if (inFlight.isEmpty() && isStalled()) {
+      waiting.headSet(entry, /* inclusive= */ true).stream()
+          .filter(earlier -> earlier.isOutdated)
+          .toList()
+          .forEach(earlier -> withdraw(earlier, why));
+    }
   }
 
   /** Returns whether any message has yet to be sent, or sent again. */

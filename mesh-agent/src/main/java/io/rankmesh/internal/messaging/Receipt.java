@@ -30,6 +30,11 @@ public interface Receipt {
     return 0;
   }
 
+  /** Withdraws a message that has waited too long, unless its member would then see a gap. */
+  default void dropOutdated() {
+    withdraw();
+  }
+
   /** Prevents any further attempt to send the request. Returns true if it is undelivered. */
   default boolean withdraw() {
     return false;

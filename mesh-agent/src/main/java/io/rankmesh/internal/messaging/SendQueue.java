@@ -200,6 +200,13 @@ public final class SendQueue {
     }
 
     @Override
+    public void dropOutdated() {
+      synchronized (SendQueue.this) {
+        queue.dropOutdated(this, new MemberUnavailable("its replica is not ready"));
+      }
+    }
+
+    @Override
     public boolean withdraw() {
       return read(it -> it.withdraw(this, new MemberUnavailable("its ask has ended")));
     }

@@ -296,6 +296,27 @@ class RankQueueTest {
     assertThat(returned).containsOnlyKeys(1);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @DisplayName("AM-18: a new replica that has got an outdated message misses no later one")
+  void outdatedMessagesLeaveNoGap(boolean isFirstTaken) {
+    List<Entry> entries = Stream.generate(() -> post(Headers.NONE)).limit(4).toList();
+    runsAs(1);
+    Entry first = sent().getFirst();
+
+    entries.subList(0, 2).forEach(entry -> queue.dropOutdated(entry, EXPIRED));
+    if (isFirstTaken) {
+      queue.onBegun(first);
+    } else {
+      queue.onReturned(first, REFUSED, now);
+    }
+    queue.dropOutdated(entries.get(2), EXPIRED);
+    passes(1);
+    deliverAll();
+
+    assertThat(begun).isEqualTo(isFirstTaken ? List.of(0, 1, 2, 3) : List.of(3));
+  }
+
   @Test
   void anAskThatHasTimedOutIsNeverSentAgain() {
     inFlight(0);

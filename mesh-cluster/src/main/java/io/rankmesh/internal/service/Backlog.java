@@ -62,6 +62,6 @@ final class Backlog {
         old.add(entries.removeFirst().message);
       }
     }
-    old.forEach(Receipt::withdraw);
+    old.forEach(Receipt::dropOutdated);
   }
 }
