@@ -23,8 +23,8 @@ import java.util.function.Function;
  *
  * <p>A request to a service reaches each replica of a shard, and the result has one entry for that
  * shard: a failure if any of its replicas has failed, and otherwise the reply of the one with the
- * lowest number. {@link #asReplicaRead} asks only one replica, and {@link #gatherReplicas} returns
- * the replies of all.
+ * lowest number, or the one that its {@link Session} uses. {@link #asReplicaRead} asks only one
+ * replica, and {@link #gatherReplicas} returns the replies of all.
  *
  * <p>The timeout starts when the request is sent, and includes the transfer of the request and of
  * the replies. A member skips a request that has too little of its {@linkplain #withTimeout
@@ -133,7 +133,9 @@ public final class Ask<R> {
   public CompletableFuture<R> one() {
     if (size != 1) {
       throw new IllegalStateException(
-          mesh + " has " + size + " members: choose one with at(rank) or forKey(key)");
+          size == 0
+              ? mesh + ": there are no keys, so no member replies; use gather()"
+              : mesh + " has " + size + " members: choose one with at(rank) or forKey(key)");
     }
 
     return ask(ReplySink.one());

@@ -82,7 +82,8 @@ final class AskSender<R> {
       } else if (!receivers.hasReplicas()) {
         return new Route<>(Fanout.ALL, sink);
       }
-      ReplicaBroadcast<R, T> broadcast = ReplicaBroadcast.byShard(receivers, sink);
+      ReplicaBroadcast<R, T> broadcast =
+          ReplicaBroadcast.byShard(receivers, affinity(mesh.shards.get().service()), sink);
       return new Route<>(broadcast, broadcast);
     });
   }

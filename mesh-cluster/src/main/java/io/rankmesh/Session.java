@@ -1,5 +1,7 @@
 package io.rankmesh;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.actor.typed.ActorRef;
 import io.rankmesh.internal.ask.SessionState;
 import io.rankmesh.internal.messaging.CallerSession;
@@ -26,10 +28,12 @@ import java.util.function.LongSupplier;
  *   <li><b>One priority.</b> In an overload, members skip whole sessions, and prefer one that has
  *       got a value before.
  *   <li><b>The same replicas.</b> A {@linkplain Ask#asReplicaRead read} goes to the replica that
- *       has answered the last one, as long as that is healthy. It is not hedged.
+ *       has answered the last one, as long as that is healthy. Only the first read of a session
+ *       without a key may be hedged.
  * </ul>
  *
- * <p>A session needs no closing. Start a new one for each query.
+ * <p>A session needs no closing. Start a new one for each query. {@link #withKey} and {@link
+ * #withPriority} return views, which share all else with this object.
  */
 public final class Session {
   private static final int MAX_PRIORITY = 100;
@@ -53,8 +57,9 @@ public final class Session {
    * is left, and send asks on behalf of the request, which inherit its deadline, priority, key and
    * cancellation. A request that is in no session counts as one of its own.
    *
-   * <p>Call this on the member's node, on any thread, before you reply. Afterwards, the result has
-   * no time left.
+   * <p>Call this once, on the member's node and on any thread, before you reply. Each call starts
+   * with no replicas and no asks of its own, and one after the reply returns a session that has no
+   * time left.
    *
    * @param replyTo the reference from the request. If that is no ask of the mesh, as in a unit
    *     test, the session has no deadline, and each of its asks has its own timeout.
@@ -77,7 +82,7 @@ public final class Session {
    * @param key such as the id of a user. Use many different ones, so that the load spreads.
    */
   public Session withKey(String key) {
-    return new Session(state, priority, OptionalInt.of(key.hashCode()));
+    return new Session(state, priority, OptionalInt.of(requireNonNull(key, "key").hashCode()));
   }
 
   /**
@@ -112,19 +117,19 @@ public final class Session {
 
   /**
    * Returns whether different replicas of a shard have answered the reads of this session. One that
-   * has restarted or moved counts as another. Check this after a request that refers to the state
-   * of one replica, such as its internal ids.
+   * the mesh has restarted or moved counts as another. Check this after a request that refers to
+   * the state of one replica, such as its internal ids.
    */
   public boolean hasFailedOver() {
     return state.replicas().hasFailedOver();
   }
 
   /**
-   * Returns which replica has last answered a read of this session, for each shard of a service. To
+   * Returns which replicas have answered the reads of this session, for each shard of a service. To
    * notice a failover between two sessions, such as two pages, compare their results.
    *
-   * @return a name by shard. It is the same on all nodes, and changes when the replica restarts or
-   *     moves.
+   * @return their names by shard. A name is the same on all nodes, and changes when the mesh
+   *     restarts or moves the member.
    */
   public SortedMap<Integer, String> replicas(ActorMesh<?> service) {
     return state.replicas().answerers(service.world().id());

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
@@ -121,7 +122,10 @@ class SessionsTest {
     Session session = session();
     time.timePasses(TIMEOUT);
 
-    assertThat(get(ask(front, session).gather()).failures()).hasSize(1);
+    assertThat(get(ask(front, session).gather()).failures())
+        .singleElement()
+        .asString()
+        .contains("was not asked");
     assertThat(get(ask(front, session).asReplicaRead().gather()).failures()).hasSize(1);
 
     ActorRef<String> marker = kit.createTestProbe(String.class).ref();
@@ -223,6 +227,59 @@ class SessionsTest {
     Session nextPage = session().withKey("ann");
     assertThat(read(index, nextPage).getFirst()).isEqualTo("" + replica);
     assertThat(nextPage.replicas(index.handle())).as("it has restarted").isNotEqualTo(before);
+  }
+
+  @Test
+  void aMemberThatHasThrownCountsAsAnother() {
+    AtomicBoolean throwsOnce = new AtomicBoolean();
+    TestActorMesh<Get> index =
+        TestActorMesh.of(
+            kit,
+            ServiceSpec.of(
+                "index",
+                "shard=1",
+                Get.class,
+                _ ->
+                    Behaviors.<Get>receiveMessage(get -> {
+                      if (throwsOnce.getAndSet(false)) {
+                        throw new IllegalArgumentException("a bad request");
+                      }
+                      get.replyTo().tell("hits");
+                      return Behaviors.same();
+                    })));
+    Session session = session();
+    read(index, session);
+    throwsOnce.set(true);
+    index.handle().cast(new Get(kit.system().ignoreRef()));
+
+    read(index, session);
+
+    assertThat(session.hasFailedOver()).isTrue();
+  }
+
+  @Test
+  void aPageWithAFailoverMatchesNoOther() {
+    TestActorMesh<Get> index = replicated("index");
+    Session first = session().withKey("ann");
+    index.kill(/* shard= */ 0, Integer.parseInt(read(index, first).getFirst()));
+    read(index, first);
+
+    Session second = session().withKey("ann");
+    read(index, second);
+
+    assertThat(second.replicas(index.handle())).isNotEqualTo(first.replicas(index.handle()));
+  }
+
+  @Test
+  void aPlainAskYieldsTheValuesOfTheSameReplicas() {
+    TestActorMesh<Get> index = replicated("index");
+
+    for (int started = 0; started < 3; started++) {
+      Session session = session();
+      List<String> found = read(index, session);
+
+      assertThat(get(ask(index, session).gather()).successes()).isEqualTo(found);
+    }
   }
 
   @Test

@@ -203,6 +203,7 @@ public final class MailboxPort implements InboundPort {
 
   /** Replaces a terminated receiver. Its successor gets the messages that are left, in order. */
   public synchronized void passTo(ActorRef<?> successor) {
+    requests.member = SessionHeader.ofNewMember();
     receiver = successor.unsafeUpcast();
     for (int left = queue.size(); left > 0; left--) {
       receiver.tell(token);

@@ -6,6 +6,7 @@ import io.rankmesh.internal.messaging.shedding.LoadShedder;
 import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.service.ServiceSpec;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Labels;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -40,6 +41,9 @@ public final class OpenRequests {
 
   /** Limits the listeners for late replies if there is no {@link #work}. Nobody awaits it. */
   final Optional<OngoingWork> lateWork;
+
+  /** The labels of the present actor's replies to sessions. */
+  volatile Labels member = SessionHeader.ofNewMember();
 
   private final LinkedProc proc;
   private final Set<Request> open = ConcurrentHashMap.newKeySet();

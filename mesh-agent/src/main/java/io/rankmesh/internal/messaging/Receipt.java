@@ -25,11 +25,6 @@ public interface Receipt {
     return false;
   }
 
-  /** Returns the incarnation of the rank to which the request was last sent, if it is tracked. */
-  default long incarnation() {
-    return 0;
-  }
-
   /** Withdraws a message that has waited too long, unless its member would then see a gap. */
   default void dropOutdated() {
     withdraw();

@@ -10,6 +10,7 @@ import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.protocol.AskCancelled;
 import io.rankmesh.internal.protocol.AskFailure;
+import io.rankmesh.internal.protocol.ReturnedMessage;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.Headers;
@@ -77,18 +78,21 @@ public final class Replies {
    *
    * @throws IllegalArgumentException if the reply can't be serialized
    */
-  void send(Lanes from, ReplyAddress to, Object reply, Outgoing.Listener listener) {
+  void send(Lanes from, ReplyAddress to, Object reply, Labels labels, Outgoing.Listener listener) {
     if (to.node().equals(router.links.self())) {
       MessageBody body =
           reply instanceof AskFailure
               ? MessageBody.of(reply)
               : router.copy(reply, OptionalLong.empty()).orElseGet(() -> router.serialize(reply));
-      refs.tell(to.ask(), MessageEnvelope.of(from.actor, PORT, body));
+      refs.tell(
+          to.ask(),
+          new MessageEnvelope(
+              from.actor, PORT, body, labels.isEmpty() ? Headers.NONE : Headers.of(labels)));
       return;
     }
     MessageBody body = router.serialize(reply);
     Headers headers =
-        new Headers(Labels.none(), Optional.empty(), Optional.empty(), Optional.of(to.ask()));
+        new Headers(labels, Optional.empty(), Optional.empty(), Optional.of(to.ask()));
     Target lane = body.size() <= MAX_SHARED_BYTES ? from.small : from.large;
     MessageEnvelope envelope = new MessageEnvelope(from.actor, PORT, body, headers);
     router.links.to(to.node()).post(List.of(new Outgoing(envelope, lane, listener)));
@@ -123,6 +127,29 @@ public final class Replies {
     receivers
         .node(position)
         .ifPresent(node -> router.links.tell(refs.refOn(node, name), notice, lane, _ -> {}));
+  }
+
+  /** Runs an action, on any thread, when the node of a receiver has answered a ping. */
+  public void ping(Receivers receivers, int position, Runnable onAnswer) {
+    Outgoing.Listener answer =
+        new Outgoing.Listener() {
+          @Override
+          public boolean isAwaited() {
+            return true;
+          }
+
+          @Override
+          public void onBegun() {
+            onAnswer.run();
+          }
+
+          @Override
+          public void onReturned(ReturnedMessage ping) {}
+        };
+    AskCancelled ofNoAsk = new AskCancelled(Optional.empty());
+    receivers
+        .node(position)
+        .ifPresent(node -> router.links.tell(refs.refOn(node, "ping"), ofNoAsk, FAILURES, answer));
   }
 
   /** Passes replies to the asks of this node, which deserialize them. Drops late replies. */

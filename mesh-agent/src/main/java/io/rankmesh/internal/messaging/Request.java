@@ -16,6 +16,7 @@ import io.rankmesh.internal.time.AwakeClock;
 import io.rankmesh.internal.time.WallClock;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
+import io.rankmesh.topology.Labels;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -53,7 +54,8 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
   private volatile OngoingWork.@Nullable Piece work; // null unless a late reply matters
   private Class<?> type = Object.class; // these two are written before hasBegun
   private Trace trace = Trace.NONE;
-  private long sessionStartedAt; // written before hasBegun
+  private long sessionStartedAt; // these two are written before hasBegun
+  private Labels member = Labels.none();
   private @Nullable CompletableFuture<Done> cancelled; // guarded by this; null until needed
   private int slot = -1;
   private long begunAt; // written before the actor gets the reply reference
@@ -103,6 +105,7 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
   void onDelivered(Arrival arrival, long now) {
     kind.onLeft();
     sessionStartedAt = now - (arrival.senderNanos(now) - replyTo.sentAtNanos());
+    member = session.affinity().isPresent() ? port.member : Labels.none();
     Trace caller = Trace.of(arrival.envelope.headers().labels());
     trace = caller.hasSpansFor(type) ? startSpan(caller) : caller;
     hasBegun = true;
@@ -160,7 +163,7 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
     trace.end(); // a sweep may have closed the request before it had a span
     if (close(text) && isAwaited) {
       logged.onReply(router.nanos());
-      router.replies().send(port.lanes, replyTo, AskFailure.of(rank, why), this);
+      router.replies().send(port.lanes, replyTo, AskFailure.of(rank, why), Labels.none(), this);
     }
   }
 
@@ -247,7 +250,7 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
       if (value instanceof AskFailure error) {
         trace().fail(error.message());
       }
-      router.replies().send(port.lanes, replyTo, value, this);
+      router.replies().send(port.lanes, replyTo, value, member, this);
     } catch (RuntimeException | Error e) { // such as an OutOfMemoryError
       AskFailure invalid = AskFailure.invalid(rank, e);
       trace().fail(invalid.message());

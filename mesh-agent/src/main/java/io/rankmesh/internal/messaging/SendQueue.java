@@ -195,11 +195,6 @@ public final class SendQueue {
     }
 
     @Override
-    public long incarnation() {
-      return read(_ -> to == null ? 0 : to.incarnation());
-    }
-
-    @Override
     public void dropOutdated() {
       synchronized (SendQueue.this) {
         queue.dropOutdated(this, new MemberUnavailable("its replica is not ready"));

@@ -2,6 +2,7 @@ package io.rankmesh.internal.messaging;
 
 import io.rankmesh.topology.Labels;
 import java.util.OptionalInt;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * What an ask tells its receivers about its session. It travels as a label, which a node of an
@@ -16,6 +17,18 @@ import java.util.OptionalInt;
 public record SessionHeader(
     int priority, int seed, boolean hasBegun, long age, OptionalInt affinity) {
   private static final String LABEL = "mesh-session";
+
+  private static final String MEMBER_LABEL = "mesh-member";
+
+  /** Returns the labels by which the replies of a new member differ from those of all others. */
+  static Labels ofNewMember() {
+    return Labels.of(MEMBER_LABEL, Long.toHexString(ThreadLocalRandom.current().nextLong()));
+  }
+
+  /** Returns who has sent a reply to a session; an empty text if its node is too old to say. */
+  public static String memberOf(Labels reply) {
+    return reply.entries().getOrDefault(MEMBER_LABEL, "");
+  }
 
   /** Returns the header of a request. An ask without a session is a session of its own. */
   static SessionHeader of(Labels labels, String ask) {

@@ -1,7 +1,6 @@
 package io.rankmesh.internal.ask;
 
 import java.util.List;
-import java.util.function.LongSupplier;
 
 /** Keeps the reads of a session with the same replicas, which are identified by their ranks. */
 public interface Affinity {
@@ -13,6 +12,6 @@ public interface Affinity {
 
   default void onChosen(int rank) {}
 
-  /** Records whose value counts for a read. */
-  default void onAnswered(int rank, LongSupplier incarnation) {}
+  /** Records whose value counts for an ask. */
+  default void onAnswered(int rank, String member) {}
 }

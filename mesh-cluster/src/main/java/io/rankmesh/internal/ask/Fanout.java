@@ -1,5 +1,8 @@
 package io.rankmesh.internal.ask;
 
+import io.rankmesh.internal.messaging.SessionHeader;
+import java.util.function.IntFunction;
+
 /**
  * Decides which receivers of a {@link Gather} get its request, and when. The gather calls it one
  * event at a time.
@@ -56,8 +59,11 @@ public interface Fanout {
     /** Returns whether a member has acknowledged that it is handling its request. */
     boolean hasBegun(int position);
 
-    /** Returns the incarnation of the rank that has got a request. */
-    long incarnation(int position);
+    /** Returns who has sent the value at each position, as {@link SessionHeader#memberOf}. */
+    IntFunction<String> members();
+
+    /** Runs an action, on any thread, if the node of a receiver turns out to be alive. */
+    void ping(int position, Runnable onAnswer);
 
     /** Makes a request fail instead of being handled, unless its member has begun it. */
     void withdraw(int position);

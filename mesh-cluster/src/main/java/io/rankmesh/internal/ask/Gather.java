@@ -30,6 +30,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -265,6 +266,7 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
       checkDeadlinesLater(now);
       return;
     }
+    String why = hasTimedOut ? "was not asked, because the deadline had passed" : expired.get();
     hasTimedOut = true;
     losses.release();
     abandonOutstanding();
@@ -273,7 +275,7 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
         world.router().onExpired(receivers.member(position));
         state.onUnsent(position);
       } else {
-        state.onTimeout(position, expired.get(), world.watch().state());
+        state.onTimeout(position, why, world.watch().state());
       }
     }
   }
@@ -470,8 +472,13 @@ public final class Gather<R, T> implements OpenAsks.Ask, Losses.Events, Consumer
     }
 
     @Override
-    public long incarnation(int position) {
-      return sent.receipt(position).incarnation();
+    public IntFunction<String> members() {
+      return state::member;
+    }
+
+    @Override
+    public void ping(int position, Runnable onAnswer) {
+      world.router().replies().ping(receivers, position, onAnswer);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.ask;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureCause;
 import io.rankmesh.actor.FailureCause.MemberUnavailable;
@@ -9,10 +11,13 @@ import io.rankmesh.internal.cache.CachedRank;
 import io.rankmesh.internal.cache.CachedWorld;
 import io.rankmesh.internal.cache.TerminationCause;
 import io.rankmesh.internal.messaging.Receivers;
+import io.rankmesh.internal.messaging.SessionHeader;
 import io.rankmesh.internal.protocol.AskFailure;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Labels;
 import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which receivers have replied and which have failed. The first result for each receiver
@@ -22,6 +27,7 @@ final class GatherState<R> {
   private final Receivers receivers;
   private final ReplySink<R, ?> sink;
   private final BitSet awaited = new BitSet();
+  private @Nullable String @Nullable [] members; // by position; only a session learns them
 
   GatherState(Receivers receivers, ReplySink<R, ?> sink) {
     this.receivers = receivers;
@@ -61,8 +67,18 @@ final class GatherState<R> {
   }
 
   /** Records the reply of a rank in the world, which is awaited. */
-  void onValue(int rank, R value) {
-    settle(receivers.position(rank), new Reply.Value<>(value));
+  void onValue(int rank, R value, Labels labels) {
+    int position = receivers.position(rank);
+    if (!labels.isEmpty()) {
+      members = members == null ? new String[receivers.size()] : members;
+      members[position] = SessionHeader.memberOf(labels);
+    }
+    settle(position, new Reply.Value<>(value));
+  }
+
+  /** See {@link Fanout.Outlet#members}. */
+  String member(int position) {
+    return members == null ? "" : requireNonNullElse(members[position], "");
   }
 
   /** Fails a receiver, because its proc has ended. */

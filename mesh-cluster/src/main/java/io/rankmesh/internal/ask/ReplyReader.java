@@ -65,7 +65,7 @@ final class ReplyReader<R> {
         if (value instanceof AskFailure failure) { // also an error reply, or a skip
           state.fail(failure);
         } else {
-          state.onValue(rankOf(reply), type.cast(value));
+          state.onValue(rankOf(reply), type.cast(value), reply.headers().labels());
         }
       }
     }

@@ -5,14 +5,14 @@ import io.rankmesh.topology.WorldId;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SequencedSet;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
 
 /**
  * The replicas that the reads of one session use. A shard stays with the replica that has last
@@ -23,12 +23,9 @@ import java.util.function.LongSupplier;
 public final class SessionReplicas {
   private final int seed;
   private final Map<Shard, Integer> ranks = new HashMap<>();
-  private final Map<Shard, Answerer> answerers = new HashMap<>();
-  private boolean hasFailedOver;
+  private final Map<Shard, SequencedSet<String>> answerers = new HashMap<>();
 
   private record Shard(WorldId service, int number) {}
-
-  private record Answerer(int replica, long incarnation) {}
 
   /**
    * @param seed stands in for a missing key
@@ -38,15 +35,15 @@ public final class SessionReplicas {
   }
 
   public synchronized boolean hasFailedOver() {
-    return hasFailedOver;
+    return answerers.values().stream().anyMatch(all -> all.size() > 1);
   }
 
-  /** Returns a name for the replica that has last answered, by shard. */
+  /** Returns the names of the replicas that have answered, by shard. */
   public synchronized SortedMap<Integer, String> answerers(WorldId service) {
     SortedMap<Integer, String> names = new TreeMap<>();
-    answerers.forEach((shard, last) -> {
+    answerers.forEach((shard, all) -> {
       if (shard.service.equals(service)) {
-        names.put(shard.number, last.replica + "@" + last.incarnation);
+        names.put(shard.number, String.join(" ", all));
       }
     });
     return Collections.unmodifiableSortedMap(names);
@@ -57,14 +54,13 @@ public final class SessionReplicas {
     return rank == null ? OptionalInt.empty() : OptionalInt.of(rank);
   }
 
-  private synchronized void record(Shard shard, int rank, Optional<Answerer> answerer) {
-    if (answerer.isEmpty()) {
-      ranks.putIfAbsent(shard, rank);
-    } else {
-      ranks.put(shard, rank);
-      Answerer before = answerers.put(shard, answerer.get());
-      hasFailedOver |= before != null && !before.equals(answerer.get());
-    }
+  private synchronized void pinIfFree(Shard shard, int rank) {
+    ranks.putIfAbsent(shard, rank);
+  }
+
+  private synchronized void record(Shard shard, int rank, String answerer) {
+    ranks.put(shard, rank);
+    answerers.computeIfAbsent(shard, _ -> new LinkedHashSet<>()).add(answerer);
   }
 
   /** Returns the affinity of one read. */
@@ -85,15 +81,12 @@ public final class SessionReplicas {
 
       @Override
       public void onChosen(int rank) {
-        record(shardOf(rank), rank, Optional.empty());
+        pinIfFree(shardOf(rank), rank);
       }
 
       @Override
-      public void onAnswered(int rank, LongSupplier incarnation) {
-        record(
-            shardOf(rank),
-            rank,
-            Optional.of(new Answerer(layout.replicaOf(rank), incarnation.getAsLong())));
+      public void onAnswered(int rank, String member) {
+        record(shardOf(rank), rank, layout.replicaOf(rank) + "@" + member);
       }
 
       private Shard shardOf(int rank) {

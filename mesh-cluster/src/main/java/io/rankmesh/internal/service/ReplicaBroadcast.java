@@ -2,6 +2,7 @@ package io.rankmesh.internal.service;
 
 import akka.stream.Outlet;
 import io.rankmesh.Reply;
+import io.rankmesh.internal.ask.Affinity;
 import io.rankmesh.internal.ask.Fanout;
 import io.rankmesh.internal.ask.ReplySink;
 import io.rankmesh.internal.messaging.Receivers;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,8 @@ public final class ReplicaBroadcast<R, T> implements Fanout, ReplySink<R, T> {
   private final List<@Nullable Result<R>> results;
 
   private final BitSet decided = new BitSet();
+  private IntFunction<String> members =
+      _ -> ""; // not the outlet, which would keep the request in memory
 
   /**
    * The positions that were dispensable at the start. The {@link Backlog} may drop their requests.
@@ -42,7 +46,7 @@ public final class ReplicaBroadcast<R, T> implements Fanout, ReplySink<R, T> {
   /**
    * @param isDispensable whether the replica was that when its reply arrived
    */
-  private record Result<R>(int rank, Reply<R> reply, boolean isDispensable) {
+  private record Result<R>(int rank, String member, Reply<R> reply, boolean isDispensable) {
     /** Orders the results of a shard, the one that stands for all of them first. */
     int precedence() {
       boolean isFailure = reply instanceof Reply.Failure;
@@ -64,15 +68,25 @@ public final class ReplicaBroadcast<R, T> implements Fanout, ReplySink<R, T> {
 
   /**
    * Gives the sink one result for each shard: the failure of a replica that is required, or else
-   * the value of the one with the lowest number.
+   * the value of the one that the affinity prefers, or that has the lowest number.
    */
-  public static <R, T> ReplicaBroadcast<R, T> byShard(Receivers receivers, ReplySink<R, T> sink) {
+  public static <R, T> ReplicaBroadcast<R, T> byShard(
+      Receivers receivers, Affinity affinity, ReplySink<R, T> sink) {
     return new ReplicaBroadcast<>(
-        receivers,
-        (group, all) ->
-            sink.onReply(
-                group, Collections.min(all, Comparator.comparingInt(Result::precedence)).reply()),
-        sink);
+        receivers, (group, all) -> sink.onReply(group, choose(all, affinity).reply), sink);
+  }
+
+  private static <R> Result<R> choose(List<Result<R>> all, Affinity affinity) {
+    List<Integer> order = affinity.order(all.stream().map(Result::rank).toList());
+    Result<R> chosen =
+        Collections.min(
+            all,
+            Comparator.comparingInt(Result<R>::precedence)
+                .thenComparingInt(it -> order.indexOf(it.rank)));
+    if (!order.isEmpty() && chosen.reply instanceof Reply.Value) {
+      affinity.onAnswered(chosen.rank, chosen.member);
+    }
+    return chosen;
   }
 
   /** Gives the sink the results of each shard's replicas, by their ranks. */
@@ -92,6 +106,7 @@ public final class ReplicaBroadcast<R, T> implements Fanout, ReplySink<R, T> {
 
   @Override
   public void start(Outlet outlet) {
+    members = outlet.members();
     outlet.send(outlet.positions());
   }
 
@@ -103,7 +118,9 @@ public final class ReplicaBroadcast<R, T> implements Fanout, ReplySink<R, T> {
   @Override
   public void onReply(int position, Reply<R> reply) {
     results.set(
-        position, new Result<>(receivers.ranks()[position], reply, isDispensable(position)));
+        position,
+        new Result<>(
+            receivers.ranks()[position], members.apply(position), reply, isDispensable(position)));
     review(groups.groupOf(position));
   }
 

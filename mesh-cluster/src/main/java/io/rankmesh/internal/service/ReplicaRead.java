@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * stopped answering counts as hung until it answers again, and would otherwise get no chance to.
  * The read never waits for such a <em>probe</em>, and only its value counts.
  *
- * <p>A read with an {@link Affinity} leaves its preferred replica only if that fails or seems down.
+ * <p>A read with an {@link Affinity} leaves its preferred replica only if that fails, or
+ * {@linkplain ReplicaSet#seemsGone seems gone}.
  */
 public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
   /**
@@ -293,13 +294,24 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
       if (now - late.sentAt < hedgeDelay()) {
         return false;
       }
-      if (!replicas.seemsDown(late.rank, rank, outlet().timeout(), now)) {
-        return repeat(!isPinned && serves(rank) && !isRepeated && replicas.tryHedge(rank, now));
+      if (isPinned && !replicas.seemsGone(late.rank, rank, outlet().timeout(), now)) {
+        ping(late, now);
+        return false;
+      } else if (!isPinned && !replicas.seemsDown(late.rank, rank, outlet().timeout(), now)) {
+        return repeat(serves(rank) && !isRepeated && replicas.tryHedge(rank, now));
       }
       // The next replica may serve by now, because this node's copy of the world can be stale.
       return outlet().hasBegun(late.position)
           ? repeat(!isRepeated && replicas.tryFailover(late.rank, /* hasBegun= */ true, now))
           : replicas.tryFailover(late.rank, /* hasBegun= */ false, now);
+    }
+
+    private void ping(Attempt late, long now) {
+      int rank = late.rank; // the action may long outlive the read
+      ReplicaSet known = replicas;
+      if (known.tryPing(rank, now)) {
+        outlet().ping(late.position, () -> known.onPingAnswered(rank));
+      }
     }
 
     private boolean repeat(boolean isAllowed) {
@@ -340,7 +352,7 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
     }
 
     void answer(int position, Reply<R> value) {
-      affinity.onAnswered(receivers.ranks()[position], () -> outlet().incarnation(position));
+      affinity.onAnswered(receivers.ranks()[position], outlet().members().apply(position));
       decide(value);
     }
 

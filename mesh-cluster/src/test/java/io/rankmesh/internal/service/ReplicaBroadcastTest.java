@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.Gathered;
 import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureCause.MemberUnavailable;
+import io.rankmesh.internal.ask.Affinity;
 import io.rankmesh.internal.ask.ReplySink;
 import io.rankmesh.internal.messaging.Directory;
 import io.rankmesh.internal.messaging.Receivers;
@@ -43,6 +44,7 @@ class ReplicaBroadcastTest {
               new WorldId("index"),
               Slice.all(Shape.of(1)),
               new ReplicaGroups(/* count= */ 1, _ -> IntStream.of(0, 1))),
+          Affinity.NONE,
           ReplySink.gather(1, all -> all));
 
   @Test

@@ -57,9 +57,9 @@ class ReplicaReadTest {
   @DisplayName("AM-21: reads with a key stay with a replica that is merely slower")
   void aKeyIsNotHedged() {
     Member preferred = useAKey();
-    preferred.millis = read -> preferred.received % 10 == 0 ? 400 : 100;
+    preferred.millis = read -> preferred.received % 10 == 0 ? 950 : 100;
 
-    assertThat(run(100, 500, GOOD)).allMatch(read -> read.isAnswered() && read.asked.size() == 1);
+    assertThat(run(100, 1000, GOOD)).allMatch(read -> read.isAnswered() && read.asked.size() == 1);
     assertThat(preferred.received).isEqualTo(100);
   }
 
@@ -77,6 +77,15 @@ class ReplicaReadTest {
     preferred.state = State.UP;
     run(20, interval, GOOD);
     assertThat(preferred.received).isEqualTo(20);
+  }
+
+  @Test
+  void aKeyLeavesAMemberThatHangsOnAHealthyNode() {
+    Member preferred = useAKey();
+    preferred.isConcurrent = true;
+    preferred.millis = read -> 1_000_000;
+
+    assertThat(run(100, 200, GOOD).subList(2, 100)).allMatch(Read::isAnswered);
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -63,7 +64,6 @@ final class SimulatedShard {
     boolean isBelievedToLoad;
     boolean isBelievedToFail;
     int received;
-    long incarnation = 1;
     private long busyUntil;
   }
 
@@ -234,8 +234,15 @@ final class SimulatedShard {
     }
 
     @Override
-    public long incarnation(int position) {
-      return members.get(position).incarnation;
+    public IntFunction<String> members() {
+      return _ -> "";
+    }
+
+    @Override
+    public void ping(int position, Runnable onAnswer) {
+      if (members.get(position).state == State.UP) {
+        in(1, onAnswer);
+      }
     }
 
     @Override

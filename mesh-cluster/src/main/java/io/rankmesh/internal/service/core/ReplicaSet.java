@@ -71,6 +71,9 @@ public final class ReplicaSet {
 
     OptionalLong probedAt = OptionalLong.empty();
 
+    /** The time since which its node has not answered a ping. */
+    OptionalLong pingedAt = OptionalLong.empty();
+
     void measure(long sample, long now) {
       latency = Math.min(lastLatency, sample);
       lastLatency = sample;
@@ -128,7 +131,8 @@ public final class ReplicaSet {
     for (int rank : ranks) {
       boolean isSilent =
           replica(rank).open > 0
-              && ranks.stream().anyMatch(other -> seemsDown(rank, other, timeout, now));
+              && ranks.stream()
+                  .anyMatch(other -> other != rank && seemsGone(rank, other, timeout, now));
       if (!isSilent && !outliers.isEjected(rank, now)) {
         return rank;
       }
@@ -166,6 +170,7 @@ public final class ReplicaSet {
     Replica replica = replica(rank);
     replica.open--;
     replica.isUnresponsive = false;
+    replica.pingedAt = OptionalLong.empty();
     replica.silentSince = replica.open > 0 ? OptionalLong.of(now) : OptionalLong.empty();
     latency.ifPresent(sample -> replica.measure(sample, now));
   }
@@ -220,10 +225,38 @@ public final class ReplicaSet {
    * That tells a crash or a pause from an overload, which affects both.
    */
   public synchronized boolean seemsDown(int rank, int other, long timeout, long now) {
-    long limit = Math.max(hedgeDelay(timeout), Math.min(timeout / 2, MAX_SILENCE));
-    return replica(rank).silence(now) >= limit
-        && replica(other).silence(now) < limit
-        && replica(other).latency < timeout / 2;
+    return replica(rank).silence(now) >= maxSilence(timeout) && couldAnswer(other, timeout, now);
+  }
+
+  /**
+   * Like {@link #seemsDown}, but rules out a member that merely uses all the time of a read. Its
+   * node must have left a ping unanswered, or its silence must have lasted for a whole timeout.
+   */
+  public synchronized boolean seemsGone(int rank, int other, long timeout, long now) {
+    Replica replica = replica(rank);
+    boolean isNodeSilent = now - replica.pingedAt.orElse(now) >= maxSilence(timeout) / 2;
+    return (isNodeSilent || replica.silence(now) >= timeout) && couldAnswer(other, timeout, now);
+  }
+
+  private long maxSilence(long timeout) {
+    return Math.max(hedgeDelay(timeout), Math.min(timeout / 2, MAX_SILENCE));
+  }
+
+  private boolean couldAnswer(int rank, long timeout, long now) {
+    return replica(rank).silence(now) < maxSilence(timeout) && replica(rank).latency < timeout / 2;
+  }
+
+  /** Returns whether to ping the node of a replica, because no ping to it is open. */
+  public synchronized boolean tryPing(int rank, long now) {
+    boolean isDue = replica(rank).pingedAt.isEmpty();
+    if (isDue) {
+      replica(rank).pingedAt = OptionalLong.of(now);
+    }
+    return isDue;
+  }
+
+  public synchronized void onPingAnswered(int rank) {
+    replica(rank).pingedAt = OptionalLong.empty();
   }
 
   /** Returns whether a late read may go to this replica too. If so, charges the hedge budget. */
