@@ -141,7 +141,7 @@ final class AskSender<R> {
         routing.to(receivers, sink -> telemetry.isEmpty() ? sink : telemetry.get().ofResult(sink));
     ReplySink<R, T> sink = route.sink();
     if (options.session().isPresent()) {
-      sink = options.session().get().state.observing(sink);
+      sink = options.session().get().state.observing(header.orElseThrow(), sink);
     }
     if (attempt.isPresent()) {
       attempt.get().whenReplaced(() -> telemetry.ifPresent(AskTelemetry::onReplaced));

@@ -57,21 +57,21 @@ public final class Session {
    * is left, and send asks on behalf of the request, which inherit its deadline, priority, key and
    * cancellation. A request that is in no session counts as one of its own.
    *
-   * <p>Call this once, on the member's node and on any thread, before you reply. Each call starts
-   * with no replicas and no asks of its own, and one after the reply returns a session that has no
-   * time left.
+   * <p>Call this on the member's node, on any thread, before you reply. A call after the reply
+   * returns a session that has no time left.
    *
    * @param replyTo the reference from the request. If that is no ask of the mesh, as in a unit
    *     test, the session has no deadline, and each of its asks has its own timeout.
    */
   public static Session of(ActorRef<?> replyTo) {
     return CallerSession.of(replyTo)
-        .map(caller ->
-            new Session(
-                SessionState.continuing(caller),
-                caller.header().priority(),
-                caller.header().affinity()))
+        .map(caller -> caller.viewAs(Session.class, Session::continuing))
         .orElseGet(() -> start(() -> 0, Optional.empty()));
+  }
+
+  private static Session continuing(CallerSession caller) {
+    return new Session(
+        SessionState.continuing(caller), caller.header().priority(), caller.header().affinity());
   }
 
   /**

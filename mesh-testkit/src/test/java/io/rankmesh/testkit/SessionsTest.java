@@ -164,6 +164,16 @@ class SessionsTest {
   }
 
   @Test
+  void aRequestHasOneSession() {
+    var _ = ask(front, session()).one();
+    ActorRef<String> replyTo = received(front);
+
+    Session.of(replyTo).cancel();
+
+    assertThat(Session.of(replyTo).timeLeft()).isZero();
+  }
+
+  @Test
   void aRequestFromElsewhereHasNoDeadline() {
     Session session = Session.of(kit.createTestProbe(String.class).ref());
 

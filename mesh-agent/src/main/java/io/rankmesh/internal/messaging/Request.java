@@ -18,7 +18,6 @@ import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.MessageEnvelope.ReplyAddress;
 import io.rankmesh.topology.Labels;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +55,7 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
   private Trace trace = Trace.NONE;
   private long sessionStartedAt; // these two are written before hasBegun
   private Labels member = Labels.none();
-  private @Nullable CompletableFuture<Done> cancelled; // guarded by this; null until needed
+  private @Nullable CallerSession continued; // guarded by this; null until needed
   private int slot = -1;
   private long begunAt; // written before the actor gets the reply reference
 
@@ -72,7 +71,7 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
     long timeout = replyTo.timeout().toNanos();
     this.kind =
         port.shedder.onArrival(
-            AskLog.typeOf(envelope.body()), session.priority(), session.hasBegun(), timeout);
+            AskLog.typeOf(envelope.body()), session.priority(), session.phase() > 0, timeout);
   }
 
   void listen() {
@@ -141,7 +140,8 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
       skip(CANCELLED, used < timeout);
       return false;
     }
-    if (!port.shedder.admits(new Turn(kind, session.seed(), session.age(), waited, timeout), now)) {
+    if (!port.shedder.admits(
+        new Turn(kind, session.seed(), session.phase(), session.age(), waited, timeout), now)) {
       port.onShed(now);
       skip(new FailureCause.Overloaded(Duration.ofNanos(waited)), used < timeout);
       return false;
@@ -215,24 +215,23 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
 
   private void onCancelled() {
     isCancelled = true;
-    CompletableFuture<Done> awaited;
+    CallerSession known;
     synchronized (this) {
-      awaited = cancelled;
+      known = continued;
     }
-    if (awaited != null) {
-      awaited.complete(Done.getInstance());
+    if (known != null) {
+      known.cancelled().complete(Done.getInstance());
     }
   }
 
   synchronized CallerSession session() {
-    if (cancelled == null) {
-      cancelled = new CompletableFuture<>();
+    if (continued == null) {
+      continued = new CallerSession(session, router::nanos, sessionStartedAt, replyTo.timeout());
       if (isCancelled) {
-        cancelled.complete(Done.getInstance());
+        continued.cancelled().complete(Done.getInstance());
       }
     }
-    return new CallerSession(
-        session, router::nanos, sessionStartedAt, replyTo.timeout(), cancelled);
+    return continued;
   }
 
   private void send(Object reply) {

@@ -10,12 +10,11 @@ import java.util.concurrent.ThreadLocalRandom;
  *
  * @param priority as the caller has chosen it
  * @param seed random; orders the sessions of one priority in the same way on all nodes
- * @param hasBegun whether an earlier ask of the session has got a value
+ * @param phase how many asks of the session have got values before this one, one after the other
  * @param age how much of the timeout had passed when this ask was sent, in nanoseconds
  * @param affinity selects the replicas for the reads on behalf of this ask
  */
-public record SessionHeader(
-    int priority, int seed, boolean hasBegun, long age, OptionalInt affinity) {
+public record SessionHeader(int priority, int seed, int phase, long age, OptionalInt affinity) {
   private static final String LABEL = "mesh-session";
 
   private static final String MEMBER_LABEL = "mesh-member";
@@ -34,20 +33,21 @@ public record SessionHeader(
   static SessionHeader of(Labels labels, String ask) {
     String text = labels.isEmpty() ? null : labels.entries().get(LABEL);
     if (text == null) {
-      return new SessionHeader(0, ask.hashCode(), false, 0, OptionalInt.empty());
+      return new SessionHeader(
+          0, ask.hashCode(), /* phase= */ 0, /* age= */ 0, OptionalInt.empty());
     }
     String[] fields = text.split(",", -1); // a later version may append further ones
     return new SessionHeader(
         Integer.parseInt(fields[0]),
         Integer.parseInt(fields[1]),
-        fields[2].equals("1"),
+        Integer.parseInt(fields[2]),
         Long.parseLong(fields[3]),
         fields[4].isEmpty() ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(fields[4])));
   }
 
   public Labels addTo(Labels labels) {
     String replicas = affinity.isPresent() ? Integer.toString(affinity.getAsInt()) : "";
-    String text = priority + "," + seed + "," + (hasBegun ? 1 : 0) + "," + age + "," + replicas;
+    String text = priority + "," + seed + "," + phase + "," + age + "," + replicas;
     return labels.isEmpty() ? Labels.of(LABEL, text) : labels.with(LABEL, text);
   }
 }

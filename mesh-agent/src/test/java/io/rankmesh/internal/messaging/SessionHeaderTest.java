@@ -13,11 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SessionHeaderTest {
   private static final SessionHeader HEADER =
       new SessionHeader(
-          /* priority= */ -3,
-          /* seed= */ 17,
-          /* hasBegun= */ true,
-          /* age= */ 250,
-          OptionalInt.of(-9));
+          /* priority= */ -3, /* seed= */ 17, /* phase= */ 1, /* age= */ 250, OptionalInt.of(-9));
 
   @Test
   void isWrittenBesideOtherLabels() {

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -25,7 +26,7 @@ public final class SessionState {
   private final int seed;
   private final SessionReplicas replicas;
   private final Set<CompletableFuture<?>> open = ConcurrentHashMap.newKeySet();
-  private volatile boolean hasBegun;
+  private final AtomicInteger phase = new AtomicInteger();
   private volatile boolean isCancelled;
 
   private SessionState(LongSupplier clock, long startedAt, Optional<Duration> timeout, int seed) {
@@ -52,7 +53,7 @@ public final class SessionState {
             caller.startedAt(),
             Optional.of(caller.timeout()),
             caller.header().seed());
-    state.hasBegun = caller.header().hasBegun();
+    state.phase.set(caller.header().phase());
     Executor callbacks = Callbacks.threads(); // the notice arrives on a thread of the links
     Futures.always(
         caller.cancelled(),
@@ -89,16 +90,16 @@ public final class SessionState {
    */
   public SessionHeader header(int priority, OptionalInt key, boolean hasDeadline) {
     return new SessionHeader(
-        priority, seed, hasBegun, hasDeadline ? age() : 0, OptionalInt.of(key.orElse(seed)));
+        priority, seed, phase.get(), hasDeadline ? age() : 0, OptionalInt.of(key.orElse(seed)));
   }
 
-  /** Returns a sink that also notes the first value of the session. */
-  public <R, T> ReplySink<R, T> observing(ReplySink<R, T> sink) {
+  /** Returns a sink that also lets a value for an ask begin the next phase. */
+  public <R, T> ReplySink<R, T> observing(SessionHeader ask, ReplySink<R, T> sink) {
     return ReplySink.observing(
         sink,
         (_, reply) -> {
           if (reply instanceof Reply.Value) {
-            hasBegun = true;
+            phase.accumulateAndGet(ask.phase() + 1, Math::max);
           }
         });
   }

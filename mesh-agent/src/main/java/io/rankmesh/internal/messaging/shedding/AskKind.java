@@ -10,6 +10,8 @@ public final class AskKind {
   /** A measurement counts for so many timeouts, because skipped asks bring no new ones. */
   private static final int MEMORY = 2;
 
+  private static final int MEMORY_OF_PHASES = 30;
+
   final Tier tier;
   final AtomicInteger waiting = new AtomicInteger();
 
@@ -25,10 +27,19 @@ public final class AskKind {
   /** How much of its timeout the session of an ask had used before. */
   final Samples ages = new Samples(16);
 
-  /** That of the latest ask. */
+  /**
+   * How many asks the sessions of this priority and timeout have taken so far. A rare session needs
+   * that from its first ask, so these samples last longer.
+   */
+  final Samples phases;
+
+  /** These are of the latest ask. */
   long timeout;
 
-  AskKind(Tier tier, long timeout, Samples costs) {
+  long turnAt;
+
+  AskKind(Tier tier, long timeout, Samples costs, Samples phases) {
+    this.phases = phases;
     this.costs = costs;
     this.tier = tier;
     this.timeout = timeout;
@@ -39,10 +50,16 @@ public final class AskKind {
     waiting.decrementAndGet();
   }
 
+  /** Returns whether such asks concern one with this timeout. */
+  boolean isActive(long otherTimeout, long now) {
+    return waiting.get() > 0 || (!ages.isEmpty() && now - turnAt <= MEMORY * otherTimeout);
+  }
+
   void forgetOld(long now) {
     long before = now - MEMORY * timeout;
     durations.forgetBefore(before);
     costs.forgetBefore(now - timeout); // sooner, because they keep an overload going
     ages.forgetBefore(before);
+    phases.forgetBefore(now - MEMORY_OF_PHASES * timeout);
   }
 }

@@ -32,7 +32,7 @@ record AskQueue(
   static final double MIN_WAIT = 0.25;
 
   /** The most asks of one session for which the queue is kept short enough. */
-  private static final int MAX_PHASES = 4;
+  static final int MAX_PHASES = 4;
 
   /** Skipping does not help if less than this share of the work can be skipped. */
   private static final double MIN_SHEDDABLE = 0.1;
@@ -50,8 +50,7 @@ record AskQueue(
     boolean givesWay = false;
     for (AskKind kind : kinds) {
       kind.forgetOld(now);
-      int waiting = kind.waiting.get();
-      long its = waiting * kind.costs.trimmedMean();
+      long its = kind.waiting.get() * kind.costs.trimmedMean();
       if (own.tier.precedes(kind.tier)) {
         leftOut += its;
         continue;
@@ -60,9 +59,9 @@ record AskQueue(
       work += its;
       ownWork += isOwn ? its : 0;
       sheddable += kind.tier.timeoutClass() == own.tier.timeoutClass() ? its : 0;
-      if ((waiting > 0 || !kind.ages.isEmpty()) && (isOwn || kind.tier.precedes(own.tier))) {
+      if (kind.isActive(own.timeout, now) && (isOwn || kind.tier.precedes(own.tier))) {
         timeout = Math.min(timeout, kind.timeout);
-        budget = Math.min(budget, budgetOf(kind, own.tier, waited));
+        budget = Math.min(budget, budgetOf(kind, own.tier));
         givesWay |= !isOwn;
       }
     }
@@ -70,13 +69,15 @@ record AskQueue(
         waited, own.durations.min(), work, leftOut, ownWork, sheddable, timeout, budget, givesWay);
   }
 
-  private static long budgetOf(AskKind kind, Tier own, long waited) {
-    if (kind.tier.priority() == own.priority()) {
-      return kind.timeout - kind.ages.max();
-    }
-    // The ages lag behind a growing queue, which must cost a higher priority nothing.
-    long age = Math.max(kind.ages.max(), kind.tier.hasBegun() ? waited : 0);
-    return (long) (MAX_FILL * (kind.timeout - age));
+  /**
+   * A session may have used its time for other things than waiting, so it can claim only a part.
+   */
+  private static long budgetOf(AskKind kind, Tier own) {
+    long part =
+        kind.timeout / Math.clamp(kind.phases.max(), kind.tier.hasBegun() ? 2 : 1, MAX_PHASES);
+    return kind.tier.priority() == own.priority()
+        ? Math.max(part, kind.timeout - kind.ages.max())
+        : (long) (MAX_FILL * part);
   }
 
   /** Returns by how much a session waits longer than {@link #MIN_WAIT} in all its phases. */

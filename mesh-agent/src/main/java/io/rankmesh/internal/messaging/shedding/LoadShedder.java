@@ -26,12 +26,14 @@ import org.jspecify.annotations.Nullable;
 public final class LoadShedder {
   private final Map<Key, AskKind> kinds = new ConcurrentHashMap<>();
   private final Map<Key, Samples> costs = new ConcurrentHashMap<>();
+  private final Map<Tier, Samples> phases = new ConcurrentHashMap<>();
   private final Map<Tier, Overload> overloads = new HashMap<>();
 
   /** The kind of the latest ask that has begun, until its cost is known. */
   private @Nullable AskKind running;
 
   private long runningSince;
+  private long shortestTimeout = Long.MAX_VALUE;
 
   private record Key(Object type, Tier tier) {}
 
@@ -39,10 +41,11 @@ public final class LoadShedder {
    * An ask whose turn has come.
    *
    * @param seed that of its draw
+   * @param phase how many asks of its session have preceded it
    * @param age how much of the timeout its session had used when the ask was sent
    * @param waited the time since then
    */
-  public record Turn(AskKind kind, int seed, long age, long waited, long timeout) {}
+  public record Turn(AskKind kind, int seed, int phase, long age, long waited, long timeout) {}
 
   /**
    * Records that an ask has entered the queue. Call {@link AskKind#onLeft} before its turn.
@@ -52,27 +55,44 @@ public final class LoadShedder {
   public AskKind onArrival(Object type, int priority, boolean hasBegun, long timeout) {
     Key key = new Key(type, Tier.of(priority, hasBegun, timeout));
     AskKind kind = kinds.get(key);
-    if (kind == null) {
-      Samples shared =
-          costs.computeIfAbsent(new Key(type, Tier.of(0, hasBegun, timeout)), _ -> new Samples(64));
-      kind = kinds.computeIfAbsent(key, _ -> new AskKind(key.tier, timeout, shared));
-    }
+    kind = kind != null ? kind : kinds.computeIfAbsent(key, _ -> newKind(key, timeout));
     kind.waiting.incrementAndGet();
     return kind;
+  }
+
+  private AskKind newKind(Key key, long timeout) {
+    Key anyPriority = new Key(key.type, Tier.of(/* priority= */ 0, key.tier.hasBegun(), timeout));
+    Tier anyPhase = Tier.of(key.tier.priority(), /* hasBegun= */ false, timeout);
+    return new AskKind(
+        key.tier,
+        timeout,
+        costs.computeIfAbsent(anyPriority, _ -> new Samples(64)),
+        phases.computeIfAbsent(anyPhase, _ -> new Samples(64)));
   }
 
   /** Returns whether the actor should begin an ask. */
   public synchronized boolean admits(Turn turn, long now) {
     endCost(now);
     turn.kind.timeout = turn.timeout;
+    turn.kind.turnAt = now;
     turn.kind.ages.add(turn.age, now);
+    turn.kind.phases.add(turn.phase + 1L, now);
+    shortestTimeout = Math.min(shortestTimeout, turn.timeout);
     boolean isAdmitted =
-        decide(turn, AskQueue.of(turn.kind, turn.waited, kinds.values(), now), now);
+        isFarFromLate(turn)
+            || decide(turn, AskQueue.of(turn.kind, turn.waited, kinds.values(), now), now);
     if (isAdmitted) {
       running = turn.kind;
       runningSince = now;
     }
     return isAdmitted;
+  }
+
+  /** A member that keeps up need not look at all its kinds of asks. */
+  private boolean isFarFromLate(Turn turn) {
+    return turn.waited < AskQueue.MIN_WAIT / AskQueue.MAX_PHASES * shortestTimeout
+        && turn.age + turn.waited < AskQueue.MIN_WAIT * turn.timeout
+        && !overloads.containsKey(turn.kind.tier);
   }
 
   private boolean decide(Turn turn, AskQueue queue, long now) {

@@ -98,7 +98,7 @@ final class Overload {
     }
     overflowedAt = now;
     if (state == State.TRIAL) { // shards disagree after each failed one, so they get rarer
-      nextTrialAt = now + (long) Math.min(2 * (now - slightSince), MAX_TRIAL_DELAY * timeout);
+      nextTrialAt = now + (long) Math.min(2.0 * (now - slightSince), MAX_TRIAL_DELAY * timeout);
     }
     boolean isLasting = isLate && now - stateSince > AskQueue.MIN_WAIT * timeout;
     return state != State.SUSPECTED || isLasting || queue.givesWay() ? State.SHEDDING : state;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.internal.messaging.shedding.SimulatedService.Query;
 import io.rankmesh.internal.messaging.shedding.SimulatedService.Tally;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -159,6 +160,49 @@ class LoadShedderTest {
     service.pass(31 * SECOND);
 
     assertThat(urgent.lost).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 5})
+  void aRareQueryOfAHigherPriorityHasTimeForAllItsPhases(int phases) {
+    withShards(/* shardCount= */ 4, /* replicas= */ 1);
+    Query quiet =
+        new Query(
+            "quiet", TIMEOUT, /* priority= */ 0, Collections.nCopies(phases, () -> millis(5)));
+    series(quiet, /* count= */ 1, SECOND);
+    start(usual().withPriority(-1), /* load= */ 3, /* seconds= */ 90);
+
+    assertThat(series(quiet, /* count= */ 30, 3 * SECOND).lost).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 12, 60", "-1, 1, 8"})
+  void aSessionThatRunsToItsDeadlineLocksNobodyOut(int priority, long seconds, int open) {
+    Tally others =
+        service.closedLoop(
+            Query.of(seconds * SECOND, () -> MEAN).withPriority(priority), open, 40 * SECOND);
+    service.burst(
+        new Query(
+            "scroll", 10 * SECOND, /* priority= */ 0, Collections.nCopies(10_000, () -> millis(1))),
+        1);
+
+    service.pass(60 * SECOND);
+
+    assertThat(others.lost).isEmpty();
+  }
+
+  @Test
+  void thePausesOfSessionsCostOtherAsksNothing() {
+    service.thinkTime = () -> service.random.nextLong(TIMEOUT);
+    service.openLoop(
+        Query.of(TIMEOUT, () -> millis(1), () -> millis(1)).named("steps"),
+        () -> millis(200),
+        60 * SECOND);
+    Tally others = start(usual(), /* load= */ 0.7, /* seconds= */ 60);
+
+    service.pass(61 * SECOND);
+
+    assertThat(others.lost).isEmpty();
   }
 
   @Test

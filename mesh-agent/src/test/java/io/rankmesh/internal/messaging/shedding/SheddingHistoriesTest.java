@@ -143,32 +143,32 @@ class SheddingHistoriesTest {
           switch (kind) {
             case 0, 1 -> service.closedLoop(query, open, END);
             case 2 -> service.openLoop(query, () -> interval, END);
-            default -> service.openLoop(query, service.randomly(interval), END);
+            default -> service.openLoop(query, service.randomly(cost / part), END);
           });
     }
 
     String disturb(long length) {
-      switch (random.nextInt(4)) {
+      return switch (random.nextInt(4)) {
         case 0 -> {
           service.first().stall(length);
-          return "a stall of one shard";
+          yield "a stall of one shard";
         }
         case 1 -> {
           service.members().forEach(member -> member.stall(length));
-          return "a stall of all shards";
+          yield "a stall of all shards";
         }
         case 2 -> {
           slowdown = random.nextInt(2, 10);
           service.after(length, () -> slowdown = 1);
-          return "a slowdown by " + slowdown;
+          yield "a slowdown by " + slowdown;
         }
         default -> {
           double load = random.nextDouble(0.5, 6);
           Query query = Query.of(draw(1000, 2000), cost(millis(20))).named("type 0");
           service.openLoop(query, service.randomly(millis(20) / load), length);
-          return "a surge of %.1f".formatted(load);
+          yield "a surge of %.1f".formatted(load);
         }
-      }
+      };
     }
   }
 }

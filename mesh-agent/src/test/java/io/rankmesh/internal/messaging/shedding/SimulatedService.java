@@ -85,17 +85,19 @@ final class SimulatedService {
     private void ask(Run run, long cost, Consumer<Boolean> onOutcome) {
       long sentAt = now;
       long timeout = run.query.timeout;
-      boolean hasBegun = run.phase > 0;
+      int phase = run.phase;
       open++;
       after(
           transit,
           () -> {
-            AskKind kind = shedder.onArrival(run.query.type, run.query.priority, hasBegun, timeout);
+            AskKind kind =
+                shedder.onArrival(run.query.type, run.query.priority, phase > 0, timeout);
             queue.add(() -> {
               long begunAt = now;
               kind.onLeft();
               if (shedder.admits(
-                  new LoadShedder.Turn(kind, run.seed, sentAt - run.sentAt, now - sentAt, timeout),
+                  new LoadShedder.Turn(
+                      kind, run.seed, phase, sentAt - run.sentAt, now - sentAt, timeout),
                   now)) {
                 begun++;
                 work(
@@ -138,6 +140,9 @@ final class SimulatedService {
   /** Whether a query selects its replicas by a key, instead of by their open asks. */
   boolean isKeyed;
 
+  /** The pause of a caller between two phases. */
+  LongSupplier thinkTime = () -> 0;
+
   private final class Run {
     final Query query;
     final long sentAt = now;
@@ -177,7 +182,7 @@ final class SimulatedService {
       if (hasFailed || ++phase == query.phases.size()) {
         end(!hasFailed);
       } else {
-        ask();
+        after(thinkTime.getAsLong(), this::ask);
       }
     }
 
