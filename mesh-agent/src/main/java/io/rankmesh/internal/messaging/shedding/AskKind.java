@@ -12,6 +12,7 @@ public final class AskKind {
 
   private static final int MEMORY_OF_PHASES = 30;
 
+  final Object type;
   final Tier tier;
   final AtomicInteger waiting = new AtomicInteger();
 
@@ -36,11 +37,13 @@ public final class AskKind {
   /** These are of the latest ask. */
   long timeout;
 
-  long turnAt;
+  private long turnAt;
+  private boolean hasHadTurn;
 
-  AskKind(Tier tier, long timeout, Samples costs, Samples phases) {
+  AskKind(Object type, Tier tier, long timeout, Samples costs, Samples phases) {
     this.phases = phases;
     this.costs = costs;
+    this.type = type;
     this.tier = tier;
     this.timeout = timeout;
   }
@@ -50,9 +53,22 @@ public final class AskKind {
     waiting.decrementAndGet();
   }
 
+  void onTurn(LoadShedder.Turn turn, long now) {
+    timeout = turn.timeout();
+    turnAt = now;
+    hasHadTurn = true;
+    if (turn.age() > 0) {
+      ages.add(turn.age(), now);
+    }
+    if (turn.phase() > 0 || !phases.isEmpty()) {
+      phases.add(turn.phase() + 1L, now);
+    }
+  }
+
   /** Returns whether such asks concern one with this timeout. */
   boolean isActive(long otherTimeout, long now) {
-    return waiting.get() > 0 || (!ages.isEmpty() && now - turnAt <= MEMORY * otherTimeout);
+    return waiting.get() > 0
+        || (hasHadTurn && now - turnAt <= MEMORY * Math.min(timeout, otherTimeout));
   }
 
   void forgetOld(long now) {

@@ -29,6 +29,8 @@ public final class LoadShedder {
   private final Map<Tier, Samples> phases = new ConcurrentHashMap<>();
   private final Map<Tier, Overload> overloads = new HashMap<>();
 
+  private volatile @Nullable AskKind latest; // saves most lookups
+
   /** The kind of the latest ask that has begun, until its cost is known. */
   private @Nullable AskKind running;
 
@@ -53,9 +55,12 @@ public final class LoadShedder {
    * @param type identifies the class of its message
    */
   public AskKind onArrival(Object type, int priority, boolean hasBegun, long timeout) {
-    Key key = new Key(type, Tier.of(priority, hasBegun, timeout));
-    AskKind kind = kinds.get(key);
-    kind = kind != null ? kind : kinds.computeIfAbsent(key, _ -> newKind(key, timeout));
+    Tier tier = Tier.of(priority, hasBegun, timeout);
+    AskKind kind = latest;
+    if (kind == null || !kind.tier.equals(tier) || !kind.type.equals(type)) {
+      kind = kinds.computeIfAbsent(new Key(type, tier), key -> newKind(key, timeout));
+      latest = kind;
+    }
     kind.waiting.incrementAndGet();
     return kind;
   }
@@ -64,6 +69,7 @@ public final class LoadShedder {
     Key anyPriority = new Key(key.type, Tier.of(/* priority= */ 0, key.tier.hasBegun(), timeout));
     Tier anyPhase = Tier.of(key.tier.priority(), /* hasBegun= */ false, timeout);
     return new AskKind(
+        key.type,
         key.tier,
         timeout,
         costs.computeIfAbsent(anyPriority, _ -> new Samples(64)),
@@ -73,10 +79,7 @@ public final class LoadShedder {
   /** Returns whether the actor should begin an ask. */
   public synchronized boolean admits(Turn turn, long now) {
     endCost(now);
-    turn.kind.timeout = turn.timeout;
-    turn.kind.turnAt = now;
-    turn.kind.ages.add(turn.age, now);
-    turn.kind.phases.add(turn.phase + 1L, now);
+    turn.kind.onTurn(turn, now);
     shortestTimeout = Math.min(shortestTimeout, turn.timeout);
     boolean isAdmitted =
         isFarFromLate(turn)
@@ -92,7 +95,7 @@ public final class LoadShedder {
   private boolean isFarFromLate(Turn turn) {
     return turn.waited < AskQueue.MIN_WAIT / AskQueue.MAX_PHASES * shortestTimeout
         && turn.age + turn.waited < AskQueue.MIN_WAIT * turn.timeout
-        && !overloads.containsKey(turn.kind.tier);
+        && (overloads.isEmpty() || !overloads.containsKey(turn.kind.tier));
   }
 
   private boolean decide(Turn turn, AskQueue queue, long now) {
