@@ -13,6 +13,7 @@ import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.messaging.Receivers;
 import io.rankmesh.internal.messaging.SessionHeader;
+import io.rankmesh.internal.messaging.shedding.LaterAsks;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.internal.service.EarlyMessages;
 import io.rankmesh.internal.service.ReplicaBroadcast;
@@ -49,7 +50,9 @@ final class AskSender<R> {
             .or(options::timeout)
             .orElseGet(() -> new AskTimeout(settings.askTimeout(), settings.timeoutPerMib()));
     this.header =
-        options.session().map(it -> it.state.header(it.priority, it.key, ofSession.isPresent()));
+        options
+            .session()
+            .map(it -> it.state.header(it.priority, it.key, ofSession.isPresent(), laterAsks()));
   }
 
   /** How the requests go out, and where their replies go. */
@@ -99,6 +102,10 @@ final class AskSender<R> {
     });
   }
 
+  private LaterAsks laterAsks() {
+    return mesh.world().watch().laterAsks(messages.replies());
+  }
+
   private Affinity affinity(ServiceClient service) {
     return options
         .session()
@@ -109,7 +116,11 @@ final class AskSender<R> {
   private <T> CompletableFuture<T> send(Routing<R, T> routing) {
     return options.session().isEmpty()
         ? sendInOrder(routing)
-        : options.session().get().state.run(() -> sendInOrder(routing));
+        : options
+            .session()
+            .get()
+            .state
+            .run(header.orElseThrow(), laterAsks(), () -> sendInOrder(routing));
   }
 
   private <T> CompletableFuture<T> sendInOrder(Routing<R, T> routing) {

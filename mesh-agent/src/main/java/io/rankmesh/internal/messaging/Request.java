@@ -141,7 +141,15 @@ final class Request implements Consumer<Object>, Outgoing.Listener {
       return false;
     }
     if (!port.shedder.admits(
-        new Turn(kind, session.seed(), session.phase(), session.age(), waited, timeout), now)) {
+        new Turn(
+            kind,
+            session.seed(),
+            session.phase(),
+            session.age(),
+            session.reserve(),
+            waited,
+            timeout),
+        now)) {
       port.onShed(now);
       skip(new FailureCause.Overloaded(Duration.ofNanos(waited)), used < timeout);
       return false;

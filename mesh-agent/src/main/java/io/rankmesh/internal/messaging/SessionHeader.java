@@ -12,9 +12,11 @@ import java.util.concurrent.ThreadLocalRandom;
  * @param seed random; orders the sessions of one priority in the same way on all nodes
  * @param phase how many asks of the session have got values before this one, one after the other
  * @param age how much of the timeout had passed when this ask was sent, in nanoseconds
+ * @param reserve how much of it the later asks are likely to need
  * @param affinity selects the replicas for the reads on behalf of this ask
  */
-public record SessionHeader(int priority, int seed, int phase, long age, OptionalInt affinity) {
+public record SessionHeader(
+    int priority, int seed, int phase, long age, long reserve, OptionalInt affinity) {
   private static final String LABEL = "mesh-session";
 
   private static final String MEMBER_LABEL = "mesh-member";
@@ -34,7 +36,7 @@ public record SessionHeader(int priority, int seed, int phase, long age, Optiona
     String text = labels.isEmpty() ? null : labels.entries().get(LABEL);
     if (text == null) {
       return new SessionHeader(
-          0, ask.hashCode(), /* phase= */ 0, /* age= */ 0, OptionalInt.empty());
+          0, ask.hashCode(), /* phase= */ 0, /* age= */ 0, /* reserve= */ 0, OptionalInt.empty());
     }
     String[] fields = text.split(",", -1); // a later version may append further ones
     return new SessionHeader(
@@ -42,12 +44,13 @@ public record SessionHeader(int priority, int seed, int phase, long age, Optiona
         Integer.parseInt(fields[1]),
         Integer.parseInt(fields[2]),
         Long.parseLong(fields[3]),
-        fields[4].isEmpty() ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(fields[4])));
+        Long.parseLong(fields[4]),
+        fields[5].isEmpty() ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(fields[5])));
   }
 
   public Labels addTo(Labels labels) {
     String replicas = affinity.isPresent() ? Integer.toString(affinity.getAsInt()) : "";
-    String text = priority + "," + seed + "," + phase + "," + age + "," + replicas;
+    String text = priority + "," + seed + "," + phase + "," + age + "," + reserve + "," + replicas;
     return labels.isEmpty() ? Labels.of(LABEL, text) : labels.with(LABEL, text);
   }
 }

@@ -5,6 +5,7 @@ import io.rankmesh.internal.concurrent.Callbacks;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.messaging.CallerSession;
 import io.rankmesh.internal.messaging.SessionHeader;
+import io.rankmesh.internal.messaging.shedding.LaterAsks;
 import io.rankmesh.internal.protocol.Timeouts;
 import java.time.Duration;
 import java.util.Optional;
@@ -28,6 +29,9 @@ public final class SessionState {
   private final Set<CompletableFuture<?>> open = ConcurrentHashMap.newKeySet();
   private final AtomicInteger phase = new AtomicInteger();
   private volatile boolean isCancelled;
+  private volatile Optional<FirstAsk> first = Optional.empty();
+
+  private record FirstAsk(LaterAsks later, long endedAt) {}
 
   private SessionState(LongSupplier clock, long startedAt, Optional<Duration> timeout, int seed) {
     this.clock = clock;
@@ -87,10 +91,16 @@ public final class SessionState {
 
   /**
    * @param hasDeadline whether the ask has the timeout of the session
+   * @param later what has followed such asks in other sessions
    */
-  public SessionHeader header(int priority, OptionalInt key, boolean hasDeadline) {
+  public SessionHeader header(int priority, OptionalInt key, boolean hasDeadline, LaterAsks later) {
+    int before = phase.get();
+    long reserve =
+        hasDeadline && before == 0
+            ? later.reserve(timeout.orElseThrow().toNanos(), clock.getAsLong())
+            : 0;
     return new SessionHeader(
-        priority, seed, phase.get(), hasDeadline ? age() : 0, OptionalInt.of(key.orElse(seed)));
+        priority, seed, before, hasDeadline ? age() : 0, reserve, OptionalInt.of(key.orElse(seed)));
   }
 
   /** Returns a sink that also lets a value for an ask begin the next phase. */
@@ -106,14 +116,29 @@ public final class SessionState {
 
   /** Sends an ask, unless the session has been cancelled, and cancels it with the session. */
   @SuppressWarnings("UndefinedEquals") // futures are compared by identity
-  public <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> ask) {
+  public <T> CompletableFuture<T> run(
+      SessionHeader header, LaterAsks later, Supplier<CompletableFuture<T>> ask) {
     CompletableFuture<T> result = isCancelled ? new CompletableFuture<>() : ask.get();
     open.add(result);
-    Futures.always(result, () -> open.remove(result));
+    Futures.always(
+        result,
+        () -> {
+          open.remove(result);
+          onEnded(header, later);
+        });
     if (isCancelled) {
       result.cancel(false);
     }
     return result;
+  }
+
+  private void onEnded(SessionHeader header, LaterAsks later) {
+    long now = clock.getAsLong();
+    if (header.phase() == 0) {
+      first = Optional.of(new FirstAsk(later, now));
+    } else {
+      first.ifPresent(ask -> ask.later.add(Math.max(now - ask.endedAt, 0), now));
+    }
   }
 
   public void cancel() {

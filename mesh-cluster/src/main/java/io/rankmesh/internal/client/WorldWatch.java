@@ -20,15 +20,18 @@ import io.rankmesh.internal.cache.WorldDiff;
 import io.rankmesh.internal.concurrent.Futures;
 import io.rankmesh.internal.error.Throwables;
 import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.messaging.shedding.LaterAsks;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import io.rankmesh.topology.WorldRef;
 import io.rankmesh.topology.WorldUid;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -48,6 +51,7 @@ public final class WorldWatch implements WorldSubscription.Listener {
   private volatile Optional<TerminationCause> previousEnd = Optional.empty();
   private final Links links;
   private final OpenAsks asks;
+  private final Map<Class<?>, LaterAsks> laterAsks = new ConcurrentHashMap<>();
   private final Set<Listener> listeners = new LinkedHashSet<>();
   private final CompletableFuture<Done> terminated = new CompletableFuture<>();
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
@@ -118,6 +122,13 @@ public final class WorldWatch implements WorldSubscription.Listener {
    */
   public OpenAsks asks() {
     return asks;
+  }
+
+  /**
+   * Returns what has followed the asks to this world that have begun a session, by their replies.
+   */
+  public LaterAsks laterAsks(Class<?> replies) {
+    return laterAsks.computeIfAbsent(replies, _ -> new LaterAsks());
   }
 
   public WorldRef ref() {

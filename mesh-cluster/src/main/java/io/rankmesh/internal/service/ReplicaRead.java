@@ -191,7 +191,8 @@ public final class ReplicaRead<R, T> implements Fanout, ReplySink<R, T> {
     }
 
     long hedgeDelay() {
-      return replicas.hedgeDelay(outlet().timeout());
+      long usual = replicas.hedgeDelay(outlet().timeout());
+      return isPinned ? Math.min(usual, ReplicaSet.MIN_HEDGE_DELAY) : usual; // a ping costs little
     }
 
     List<Attempt> open() {

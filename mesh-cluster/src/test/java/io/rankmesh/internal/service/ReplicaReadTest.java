@@ -79,6 +79,21 @@ class ReplicaReadTest {
     assertThat(preferred.received).isEqualTo(20);
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {400, 700})
+  void aCrashCostsSlowReadsWithAKeyOnlyThoseThatHaveNoTimeToRepeat(long millis) {
+    Member preferred = useAKey();
+    for (Member member : shard.members) {
+      member.isConcurrent = true;
+      member.millis = read -> millis;
+    }
+    run(20, 200, GOOD);
+
+    preferred.state = State.SILENT;
+
+    assertThat(run(50, 200, GOOD).subList(millis < 600 ? 0 : 2, 50)).allMatch(Read::isAnswered);
+  }
+
   @Test
   void aKeyLeavesAMemberThatHangsOnAHealthyNode() {
     Member preferred = useAKey();

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class AskKind {
   /** A measurement counts for so many timeouts, because skipped asks bring no new ones. */
-  private static final int MEMORY = 2;
+  static final int MEMORY = 2;
 
   private static final int MEMORY_OF_PHASES = 30;
 
@@ -25,8 +25,11 @@ public final class AskKind {
    */
   final Samples costs;
 
-  /** How much of its timeout the session of an ask had used before. */
-  final Samples ages = new Samples(16);
+  /**
+   * How much of its timeout the session of an ask needs for its other asks. All asks of this
+   * priority and timeout share them.
+   */
+  final Samples ages;
 
   /**
    * How many asks the sessions of this priority and timeout have taken so far. A rare session needs
@@ -40,7 +43,8 @@ public final class AskKind {
   private long turnAt;
   private boolean hasHadTurn;
 
-  AskKind(Object type, Tier tier, long timeout, Samples costs, Samples phases) {
+  AskKind(Object type, Tier tier, long timeout, Samples costs, Samples ages, Samples phases) {
+    this.ages = ages;
     this.phases = phases;
     this.costs = costs;
     this.type = type;
@@ -57,11 +61,12 @@ public final class AskKind {
     timeout = turn.timeout();
     turnAt = now;
     hasHadTurn = true;
-    if (turn.age() > 0) {
-      ages.add(turn.age(), now);
+    if (turn.age() + turn.reserve() > 0 || !ages.isEmpty()) {
+      ages.add(turn.age() + turn.reserve(), now);
     }
-    if (turn.phase() > 0 || !phases.isEmpty()) {
-      phases.add(turn.phase() + 1L, now);
+    long asks = turn.phase() + (turn.reserve() > 0 ? 2L : 1L);
+    if (asks > 1) {
+      phases.add(asks, now);
     }
   }
 

@@ -15,6 +15,8 @@ import java.util.Collection;
  * @param timeout that of the ask, or of one that precedes it, if that is shorter
  * @param budget for how long the least patient of these can wait. It is less than the timeout if
  *     sessions come back with further asks, which wait again.
+ * @param usualBudget the same for an average ask of this priority. It decides whether to skip at
+ *     all, so that a few sessions don't cost many asks that are in time.
  * @param givesWay whether there have lately been asks that precede this one
  */
 record AskQueue(
@@ -26,6 +28,7 @@ record AskQueue(
     long sheddable,
     long timeout,
     long budget,
+    long usualBudget,
     boolean givesWay) {
 
   /** A wait below this share of the timeout costs no ask. */
@@ -47,6 +50,7 @@ record AskQueue(
     long sheddable = 0;
     long timeout = own.timeout;
     long budget = own.timeout;
+    long usualBudget = own.timeout;
     boolean givesWay = false;
     for (AskKind kind : kinds) {
       kind.forgetOld(now);
@@ -61,22 +65,32 @@ record AskQueue(
       sheddable += kind.tier.timeoutClass() == own.tier.timeoutClass() ? its : 0;
       if (kind.isActive(own.timeout, now) && (isOwn || kind.tier.precedes(own.tier))) {
         timeout = Math.min(timeout, kind.timeout);
-        budget = Math.min(budget, budgetOf(kind, own.tier));
+        budget = Math.min(budget, budgetOf(kind, own.tier, kind.ages.max()));
+        usualBudget = Math.min(usualBudget, budgetOf(kind, own.tier, kind.ages.trimmedMean()));
         givesWay |= !isOwn;
       }
     }
     return new AskQueue(
-        waited, own.durations.min(), work, leftOut, ownWork, sheddable, timeout, budget, givesWay);
+        waited,
+        own.durations.min(),
+        work,
+        leftOut,
+        ownWork,
+        sheddable,
+        timeout,
+        budget,
+        usualBudget,
+        givesWay);
   }
 
   /**
    * A session may have used its time for other things than waiting, so it can claim only a part.
    */
-  private static long budgetOf(AskKind kind, Tier own) {
+  private static long budgetOf(AskKind kind, Tier own, long age) {
     long part =
         kind.timeout / Math.clamp(kind.phases.max(), kind.tier.hasBegun() ? 2 : 1, MAX_PHASES);
     return kind.tier.priority() == own.priority()
-        ? Math.max(part, kind.timeout - kind.ages.max())
+        ? Math.max(part, kind.timeout - age)
         : (long) (MAX_FILL * part);
   }
 
@@ -102,7 +116,7 @@ record AskQueue(
 
   /** Returns whether the asks would be in time if none were skipped. */
   boolean fits() {
-    return fullWait() + duration <= budget;
+    return fullWait() + duration <= usualBudget;
   }
 
   /** Returns whether asks would be late unless some like this one are skipped. */
@@ -112,7 +126,7 @@ record AskQueue(
 
   /** Returns the share of the tier's asks that leaves enough time for those that precede them. */
   double shareThatFits() {
-    double room = budget - duration - (work - ownWork);
-    return room <= 0 || spare() <= 0 ? 0 : Math.min(room / ownWork, 1);
+    double room = usualBudget - duration - (work - ownWork);
+    return room <= 0 || waited + duration >= usualBudget ? 0 : Math.min(room / ownWork, 1);
   }
 }

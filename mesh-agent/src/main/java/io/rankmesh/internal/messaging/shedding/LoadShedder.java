@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class LoadShedder {
   private final Map<Key, AskKind> kinds = new ConcurrentHashMap<>();
   private final Map<Key, Samples> costs = new ConcurrentHashMap<>();
+  private final Map<Tier, Samples> ages = new ConcurrentHashMap<>();
   private final Map<Tier, Samples> phases = new ConcurrentHashMap<>();
   private final Map<Tier, Overload> overloads = new HashMap<>();
 
@@ -45,9 +46,11 @@ public final class LoadShedder {
    * @param seed that of its draw
    * @param phase how many asks of its session have preceded it
    * @param age how much of the timeout its session had used when the ask was sent
-   * @param waited the time since then
+   * @param reserve how much its later asks are likely to need
+   * @param waited the time since the ask was sent
    */
-  public record Turn(AskKind kind, int seed, int phase, long age, long waited, long timeout) {}
+  public record Turn(
+      AskKind kind, int seed, int phase, long age, long reserve, long waited, long timeout) {}
 
   /**
    * Records that an ask has entered the queue. Call {@link AskKind#onLeft} before its turn.
@@ -73,6 +76,7 @@ public final class LoadShedder {
         key.tier,
         timeout,
         costs.computeIfAbsent(anyPriority, _ -> new Samples(64)),
+        ages.computeIfAbsent(anyPhase, _ -> new Samples(64)),
         phases.computeIfAbsent(anyPhase, _ -> new Samples(64)));
   }
 

@@ -118,6 +118,16 @@ class LoadShedderTest {
         .isGreaterThan(0.8);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {2, 5})
+  void shardsThatGetNoFetchLeaveTimeForIt(int load) {
+    withShards(/* shardCount= */ 4, /* replicas= */ 2);
+    service.laterShards = 2;
+    Query threePhases = Query.of(TIMEOUT, service.about(MEAN), () -> millis(1), () -> millis(1));
+
+    assertThat(goodput(threePhases, load, /* seconds= */ 40)).isGreaterThan(0.8);
+  }
+
   @Test
   void theCapacityOfAPoolIsUsed() {
     withShards(/* shardCount= */ 6, /* replicas= */ 1);
@@ -171,6 +181,7 @@ class LoadShedderTest {
             "quiet", TIMEOUT, /* priority= */ 0, Collections.nCopies(phases, () -> millis(5)));
     series(quiet, /* count= */ 1, SECOND);
     start(usual().withPriority(-1), /* load= */ 3, /* seconds= */ 90);
+    service.openLoop(exactly(millis(1)), () -> MEAN, 90 * SECOND);
 
     assertThat(series(quiet, /* count= */ 30, 3 * SECOND).lost).isEmpty();
   }
@@ -187,6 +198,20 @@ class LoadShedderTest {
         1);
 
     service.pass(60 * SECOND);
+
+    assertThat(others.lost).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 30", "3, 20"})
+  void aFewSessionsTakeNothingFromManyAsksThatAreInTime(int phases, int open) {
+    Tally others = service.closedLoop(exactly(MEAN), open, 40 * SECOND);
+
+    series(
+        new Query(
+            "steps", TIMEOUT, /* priority= */ 0, Collections.nCopies(phases, () -> millis(1))),
+        /* count= */ 40,
+        SECOND);
 
     assertThat(others.lost).isEmpty();
   }

@@ -5,7 +5,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
@@ -23,6 +25,7 @@ final class SimulatedService {
 
   private final PriorityQueue<Event> events =
       new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::number));
+  private final Map<Query, LaterAsks> laterAsks = new HashMap<>();
   private long scheduled;
 
   private record Event(long at, long number, Runnable action) {}
@@ -86,6 +89,7 @@ final class SimulatedService {
       long sentAt = now;
       long timeout = run.query.timeout;
       int phase = run.phase;
+      long reserve = phase == 0 ? run.later.reserve(timeout, now) : 0;
       open++;
       after(
           transit,
@@ -97,7 +101,7 @@ final class SimulatedService {
               kind.onLeft();
               if (shedder.admits(
                   new LoadShedder.Turn(
-                      kind, run.seed, phase, sentAt - run.sentAt, now - sentAt, timeout),
+                      kind, run.seed, phase, sentAt - run.sentAt, reserve, now - sentAt, timeout),
                   now)) {
                 begun++;
                 work(
@@ -140,6 +144,9 @@ final class SimulatedService {
   /** Whether a query selects its replicas by a key, instead of by their open asks. */
   boolean isKeyed;
 
+  /** How many shards get the later phases. */
+  int laterShards = Integer.MAX_VALUE;
+
   /** The pause of a caller between two phases. */
   LongSupplier thinkTime = () -> 0;
 
@@ -149,6 +156,8 @@ final class SimulatedService {
     final int seed = random.nextInt();
     final List<Member> members;
     final Consumer<Boolean> onOutcome;
+    final LaterAsks later;
+    long firstEndedAt;
     int phase;
     int outstanding;
     boolean hasFailed;
@@ -157,6 +166,7 @@ final class SimulatedService {
     Run(Query query, Consumer<Boolean> onOutcome) {
       this.query = query;
       this.onOutcome = onOutcome;
+      this.later = laterAsks.computeIfAbsent(query, _ -> new LaterAsks());
       int key = random.nextInt(shards.getFirst().size());
       this.members = shards.stream().map(replicas -> choose(replicas, key)).toList();
       after(query.timeout, () -> end(false));
@@ -169,15 +179,22 @@ final class SimulatedService {
     }
 
     private void ask() {
-      outstanding = members.size();
+      outstanding = phase == 0 ? members.size() : Math.min(members.size(), laterShards);
       LongSupplier cost = query.phases.get(phase);
-      members.forEach(member -> member.ask(this, cost.getAsLong(), this::onReply));
+      members
+          .subList(0, outstanding)
+          .forEach(member -> member.ask(this, cost.getAsLong(), this::onReply));
     }
 
     private void onReply(boolean isValue) {
       hasFailed |= !isValue;
       if (--outstanding > 0 || isOver) {
         return;
+      }
+      if (phase == 0) {
+        firstEndedAt = now;
+      } else {
+        later.add(now - firstEndedAt, now);
       }
       if (hasFailed || ++phase == query.phases.size()) {
         end(!hasFailed);

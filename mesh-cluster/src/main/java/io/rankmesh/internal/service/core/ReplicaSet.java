@@ -74,6 +74,8 @@ public final class ReplicaSet {
     /** The time since which its node has not answered a ping. */
     OptionalLong pingedAt = OptionalLong.empty();
 
+    OptionalLong lastPingAt = OptionalLong.empty();
+
     void measure(long sample, long now) {
       latency = Math.min(lastLatency, sample);
       lastLatency = sample;
@@ -235,7 +237,7 @@ public final class ReplicaSet {
   public synchronized boolean seemsGone(int rank, int other, long timeout, long now) {
     Replica replica = replica(rank);
     boolean isNodeSilent = now - replica.pingedAt.orElse(now) >= maxSilence(timeout) / 2;
-    return (isNodeSilent || replica.silence(now) >= timeout) && couldAnswer(other, timeout, now);
+    return isNodeSilent || (replica.silence(now) >= timeout && couldAnswer(other, timeout, now));
   }
 
   private long maxSilence(long timeout) {
@@ -246,11 +248,15 @@ public final class ReplicaSet {
     return replica(rank).silence(now) < maxSilence(timeout) && replica(rank).latency < timeout / 2;
   }
 
-  /** Returns whether to ping the node of a replica, because no ping to it is open. */
+  /** Returns whether to ping the node of a replica, because no ping to it is open or recent. */
   public synchronized boolean tryPing(int rank, long now) {
-    boolean isDue = replica(rank).pingedAt.isEmpty();
+    Replica replica = replica(rank);
+    boolean isDue =
+        replica.pingedAt.isEmpty()
+            && now - replica.lastPingAt.orElse(now - MIN_HEDGE_DELAY) >= MIN_HEDGE_DELAY;
     if (isDue) {
-      replica(rank).pingedAt = OptionalLong.of(now);
+      replica.pingedAt = OptionalLong.of(now);
+      replica.lastPingAt = replica.pingedAt;
     }
     return isDue;
   }
