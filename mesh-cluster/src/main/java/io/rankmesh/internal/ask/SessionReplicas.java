@@ -28,6 +28,8 @@ public final class SessionReplicas {
   private record Shard(WorldId service, int number) {}
 
   /**
+   * Creates the replicas of a session that has not read yet.
+   *
    * @param seed stands in for a missing key
    */
   public SessionReplicas(int seed) {

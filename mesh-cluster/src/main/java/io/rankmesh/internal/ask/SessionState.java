@@ -42,6 +42,8 @@ public final class SessionState {
   }
 
   /**
+   * Starts a session now.
+   *
    * @param timeout empty if the session has no deadline
    */
   public static SessionState start(LongSupplier clock, Optional<Duration> timeout) {
@@ -90,6 +92,8 @@ public final class SessionState {
   }
 
   /**
+   * Returns the header for an ask that is sent now.
+   *
    * @param hasDeadline whether the ask has the timeout of the session
    * @param later what has followed such asks in other sessions
    */

@@ -35,8 +35,9 @@ public final class ReplicaBroadcast<R, T> implements Fanout, ReplySink<R, T> {
   private final List<@Nullable Result<R>> results;
 
   private final BitSet decided = new BitSet();
-  private IntFunction<String> members =
-      _ -> ""; // not the outlet, which would keep the request in memory
+
+  /** Taken from the outlet, which itself would keep the request in memory. */
+  private IntFunction<String> members = _ -> "";
 
   /**
    * The positions that were dispensable at the start. The {@link Backlog} may drop their requests.
