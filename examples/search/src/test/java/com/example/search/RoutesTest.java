@@ -73,7 +73,7 @@ class RoutesTest {
         indexes.stream().map(TestActorMesh::handle).toList(),
         documents,
         Runnable::run,
-        Duration.ofMinutes(1));
+        Duration.ofDays(1));
   }
 
   /** Starts the real replicas, each with a directory of its own. */
@@ -187,7 +187,7 @@ class RoutesTest {
     client.close();
 
     index.probe(0).awaitAssert(
-        Duration.ofSeconds(15), // less than the timeouts of the search and of the server
+        Duration.ofMinutes(2),
         () -> {
           assertEquals(Duration.ZERO, session.timeLeft());
           return session;

@@ -77,11 +77,20 @@ public interface ReplySink<R, T> {
 
   /** Shows each reply to an observer before a sink gets it. */
   static <R, T> ReplySink<R, T> observing(ReplySink<R, T> sink, ReplyConsumer<R> observer) {
+    return intercepting(
+        sink,
+        (position, reply) -> {
+          observer.accept(position, reply);
+          sink.onReply(position, reply);
+        });
+  }
+
+  /** Returns a sink with the result of another, whose replies go to an interceptor instead. */
+  static <R, T> ReplySink<R, T> intercepting(ReplySink<R, T> sink, ReplyConsumer<R> interceptor) {
     return new ReplySink<>() {
       @Override
       public void onReply(int position, Reply<R> reply) {
-        observer.accept(position, reply);
-        sink.onReply(position, reply);
+        interceptor.accept(position, reply);
       }
 
       @Override

@@ -84,7 +84,9 @@ public final class SessionState {
     return Math.max(clock.getAsLong() - startedAt, 0);
   }
 
-  /** Returns the timeout of the session, unless it has none, or that of an ask ends sooner. */
+  /**
+   * Returns the session's timeout if an ask must use it; empty if the ask's own timeout applies.
+   */
   public Optional<AskTimeout> timeoutInsteadOf(Optional<AskTimeout> own) {
     return timeout
         .filter(_ -> own.isEmpty() || own.get().base().compareTo(timeLeft()) >= 0)
@@ -95,7 +97,7 @@ public final class SessionState {
    * Returns the header for an ask that is sent now.
    *
    * @param hasDeadline whether the ask has the timeout of the session
-   * @param later what has followed such asks in other sessions
+   * @param later how long other sessions have needed after a first ask like this one
    */
   public SessionHeader header(int priority, OptionalInt key, boolean hasDeadline, LaterAsks later) {
     int before = phase.get();

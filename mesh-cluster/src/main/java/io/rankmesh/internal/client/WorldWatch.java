@@ -125,7 +125,7 @@ public final class WorldWatch implements WorldSubscription.Listener {
   }
 
   /**
-   * Returns what has followed the asks to this world that have begun a session, by their replies.
+   * Returns how long sessions have needed after a first ask to this world with this reply class.
    */
   public LaterAsks laterAsks(Class<?> replies) {
     return laterAsks.computeIfAbsent(replies, _ -> new LaterAsks());

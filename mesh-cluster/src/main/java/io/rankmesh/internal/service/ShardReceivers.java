@@ -78,22 +78,8 @@ public final class ShardReceivers {
 
   /** Returns a sink that gets each failure with its shard, instead of the rank of a replica. */
   public <R, T> ReplySink<R, T> namingShards(ReplySink<R, T> sink) {
-    return new ReplySink<>() {
-      @Override
-      public void onReply(int position, Reply<R> reply) {
-        sink.onReply(position, ofShard(position, reply));
-      }
-
-      @Override
-      public boolean onlyCollects() {
-        return sink.onlyCollects();
-      }
-
-      @Override
-      public T result() {
-        return sink.result();
-      }
-    };
+    return ReplySink.intercepting(
+        sink, (position, reply) -> sink.onReply(position, ofShard(position, reply)));
   }
 
   /** Lists the results of all replicas, given those of each shard by their ranks. */

@@ -7,7 +7,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  * measured of them. Only {@link #onLeft} is thread-safe.
  */
 public final class AskKind {
-  /** A measurement counts for so many timeouts, because skipped asks bring no new ones. */
+  /**
+   * The lifetime of a measurement, in timeouts. It must expire, because a skipped ask is not
+   * measured.
+   */
   static final int MEMORY = 2;
 
   private static final int MEMORY_OF_PHASES = 30;

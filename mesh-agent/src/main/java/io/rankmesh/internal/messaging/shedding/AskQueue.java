@@ -104,7 +104,10 @@ record AskQueue(
     return budget - waited - duration;
   }
 
-  /** Returns how long an ask would wait if none were skipped. Casts show only in the real wait. */
+  /**
+   * Returns how long an ask would wait if none were skipped. The estimated work omits casts, so the
+   * measured wait is a lower bound.
+   */
   private long fullWait() {
     return Math.max(work, waited - leftOut);
   }

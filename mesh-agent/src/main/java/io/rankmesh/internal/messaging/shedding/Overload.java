@@ -31,7 +31,7 @@ final class Overload {
   private static final double SEVERE_OVERFLOW = 2;
 
   private enum State {
-    /** After a burst or a pause, the late asks come up all at once. In an overload, they go on. */
+    /** Asks are late, but perhaps only after a burst or a pause. No other ask is skipped yet. */
     SUSPECTED,
     SHEDDING,
     TRIAL
